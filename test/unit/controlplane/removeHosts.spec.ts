@@ -25,10 +25,6 @@ describe("remove-hosts.sh, with a real API server", () => {
   it("removes no node if one of them has a pod that nothing would start elsewhere", async () => {
     for (const name of ["m1", "w2", "w3"]) cluster.add(name);
     await cluster.remove("m1,w2,w3");
-    cluster.api.asAdmin(
-      ["apply", "-f", "-"],
-      '{"apiVersion": "v1", "kind": "ServiceAccount", "metadata": {"name": "default"}}',
-    );
     cluster.api.addPod("shell", "w3", {}, { automountServiceAccountToken: false });
     const { status, stderr } = await cluster.remove("m1");
     cluster.api.asAdmin(["delete", "pod", "shell", "--force"]);

@@ -15,6 +15,7 @@ export class TestCluster {
     ApiServer.forSuite((server) => {
       api = server;
       api.asAdmin(["apply", "-f", "-"], BOOTSTRAP_OBJECTS);
+      api.asAdmin(["create", "serviceaccount", "default"]);
     });
     TestHost.each((host) => use(new TestCluster(api, host)));
     afterEach(() => {

@@ -32,7 +32,7 @@ function start(folder: string, router: string): string[] {
       KUBE_ROUTER_CNI_CONF_FILE: join(folder, "own.conflist"),
     },
     encoding: "utf8",
-    timeout: 10_000,
+    timeout: 5000,
   });
   return run.stdout.trim().split("\n");
 }
