@@ -8,8 +8,8 @@ import { Pki } from "./pki/pki";
 import { Workers } from "./workers/workers";
 
 /**
- * Builds the parts of a cluster that run on its hosts, in the order in which they need each other: etcd, load balancers, masters, workers. Then
- * takes hosts out of the cluster that have left the config.
+ * Builds the parts of a cluster that run on its hosts, in the order in which they need each other: etcd, load balancers, masters, workers.
+ * Dead nodes leave the cluster before new ones join, living ones afterwards.
  */
 export function clusterHosts(name: string, args: HaClusterArgs, options: pulumi.ComponentResourceOptions) {
   const { cluster, privateKey, encryptionKeys, secrets } = args;
@@ -26,16 +26,27 @@ export function clusterHosts(name: string, args: HaClusterArgs, options: pulumi.
     },
     options,
   );
+  const allHosts = (): pulumi.Resource[] => [
+    ...loadBalancers.changed,
+    ...controlPlane.ready,
+    ...workers.ready,
+  ];
+  const removal = new HostRemoval(
+    `${name}-removal`,
+    { ...common, after: Promise.resolve().then(allHosts) },
+    options,
+  );
   const controlPlane = new ControlPlane(
     `${name}-master`,
-    { ...common, pki, encryptionKeys, secrets, after: [...etcd.ready, ...loadBalancers.ready] },
+    {
+      ...common,
+      pki,
+      encryptionKeys,
+      secrets,
+      after: [...etcd.ready, ...loadBalancers.ready, ...removal.lostRemoved],
+    },
     options,
   );
   const workers = new Workers(`${name}-worker`, { ...common, pki, joinAfter: controlPlane.api }, options);
-  const removal = new HostRemoval(
-    `${name}-removal`,
-    { cluster, privateKey, after: [...loadBalancers.changed, ...controlPlane.ready, ...workers.ready] },
-    options,
-  );
   return { pki, etcd, loadBalancers, controlPlane, workers, removal };
 }

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { MEMBERS_SCRIPT } from "../etcd/config";
-import { LIBRARY, RemoteHost, RoleScript, shellFile } from "../host";
+import { LIBRARY, RemoteHost, RoleScript, shellFile, type Resources } from "../host";
 import type { ClusterSpec } from "../spec/types";
 
 /** Arguments of {@link HostRemoval}. */
@@ -10,8 +10,8 @@ export interface HostRemovalArgs {
   cluster: ClusterSpec;
   /** Private ssh key; absent: the agent of SSH_AUTH_SOCK. */
   privateKey?: pulumi.Input<string>;
-  /** All hosts, which must be ready before others may leave. */
-  after: pulumi.Resource[];
+  /** All hosts, which must be ready before living ones may leave. */
+  after: Resources;
 }
 
 /**
@@ -19,6 +19,8 @@ export interface HostRemovalArgs {
  * master. Pulumi wipes the hosts afterwards, and leaves them as they are if this fails.
  */
 export class HostRemoval extends pulumi.ComponentResource {
+  /** Resources to depend on for a cluster without the nodes that have `lost: true`; they don't wait for `after`. */
+  readonly lostRemoved: pulumi.Resource[];
   /** Resources to depend on for a cluster that has only the nodes of the config. */
   readonly ready: pulumi.Resource[];
 
@@ -42,11 +44,13 @@ export class HostRemoval extends pulumi.ComponentResource {
     const names = (list: readonly { name: string }[]) => list.map((node) => node.name).join(",");
     const members = topology === "stacked" ? hosts.masters : hosts.etcd;
     const parameters = {
-      nodes: names([...hosts.masters, ...hosts.workers]),
       members: members.map(({ address }) => address).join(","),
       lost: names(lostHosts),
     };
-    this.ready = [master.phase("remove", { parameters }, args.after)];
+    const nodes = names([...hosts.masters, ...hosts.workers]);
+    const nodeIsLost = lostHosts.some(({ role }) => role === "master" || role === "worker");
+    this.lostRemoved = nodeIsLost ? [master.phase("remove_lost", { parameters })] : [];
+    this.ready = [master.phase("remove", { parameters: { nodes, ...parameters } }, args.after)];
     this.registerOutputs();
   }
 }

@@ -27,10 +27,10 @@ export interface PhaseArgs {
 export type Resources = readonly pulumi.Resource[] | Promise<readonly pulumi.Resource[]>;
 
 /** Phases that `pulumi up` runs when their inputs have changed, each function `phase_PHASE` of a role's script. */
-export type Phase = "stage" | "apply" | "check" | "remove";
+export type Phase = "stage" | "apply" | "check" | "remove_lost" | "remove";
 
 /** Phases that run when the resource of another phase is deleted: `wipe` when the host has left the config, `release` with `pulumi destroy`. */
-const ON_DELETE = { stage: "wipe", remove: "release", apply: undefined, check: undefined } as const;
+const ON_DELETE: Partial<Record<Phase, "wipe" | "release">> = { stage: "wipe", remove: "release" };
 
 /** Options that keep a dead host's resources as they are. When its lines leave the config, Pulumi forgets them without a call to the host. */
 const UNTOUCHED: pulumi.CustomResourceOptions = { ignoreChanges: ["*"], retainOnDelete: true };

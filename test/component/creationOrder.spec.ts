@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Run } from "./support/engine";
-import { example, exampleRun, smallWith } from "./support/stacks";
+import { build, example, exampleRun, smallWith } from "./support/stacks";
 
 /** Names of the phases that a phase waits for, on its own host and on others. */
 function phasesBefore(run: Run, name: string): string[] {
@@ -97,6 +97,20 @@ describe("order of a cluster with external etcd", () => {
     for (const name of joined) assert.ok(before.includes(name) || removal.includes(name), name);
     assert.ok(before.includes("dev-network-calico"));
     for (const asked of run.all) assert.ok(!asked.dependencies.includes(check.urn), asked.name);
+  });
+});
+
+describe("order of a cluster with a lost worker", () => {
+  it("removes its node at once, and lets masters and workers wait for that", async () => {
+    const run = await build(
+      example("small", ({ hosts }) => {
+        for (const host of hosts) if (host["name"] === "worker-3") host["lost"] = true;
+      }),
+    );
+    const removal = "dev-removal-master-remove_lost";
+    assert.deepEqual(phasesBefore(run, removal), []);
+    assert.ok(phasesBefore(run, "dev-master-master-1-apply").includes(removal));
+    assert.ok(phasesBefore(run, "dev-worker-worker-1-apply").includes("dev-master-master-1-apply"));
   });
 });
 

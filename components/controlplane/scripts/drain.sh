@@ -12,8 +12,12 @@ api_kubectl() {
   kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout 30s "$@"
 }
 
+# is_node NAME: true if the cluster has this node. Ends with an error if the API does not tell, as callers skip the drain of a missing node.
 is_node() {
-  [ -n "$(api_kubectl get node "$1" --ignore-not-found -o name)" ]
+  local node
+  node=$(retry 30 1 api_kubectl get node "$1" --ignore-not-found -o name) ||
+    die "the node $1 can't be read" "the API does not answer" "ha health, then the same command again"
+  [ -n "$node" ]
 }
 
 # node_state NAME: prints "True" for a Ready node, "False", or "Unknown" if its kubelet no longer reports.

@@ -11,27 +11,28 @@ readonly NOTED=hosts
 # Nodes whose hosts have left the config and still live.
 leaving=()
 
-# Parameters: `nodes`, the names of all nodes in the config; `members`, the addresses of hosts with a member of etcd; `lost`, the names of hosts
-# that are dead for good.
+# Runs before any node joins, so that the pods and volumes of dead hosts don't wait for their replacements. Parameters: `members`, the addresses
+# of hosts with a member of etcd; `lost`, the names of hosts that are dead for good.
+phase_remove_lost() {
+  # Phase `remove` does this work if this master has yet to join, or if this `up` has yet to repair the API.
+  [ -e "$STATE_DIR/built" ] && retry 5 1 noted_nodes >/dev/null || return 0
+  # That phase also removes nodes that don't become empty: the driver that detaches their volumes may need a new worker to run on.
+  remove_lost_nodes true
+}
+
+# Runs after all new nodes have joined. Parameters: those of `remove_lost`, and `nodes`, the names of all nodes in the config.
 phase_remove() {
-  local name noted staying=() lost=()
+  local name noted staying=()
+  # Dead hosts go first, as living masters may be needed for the quorum until then.
+  remove_lost_nodes not_empty
   noted=$(noted_nodes)
   for name in $noted; do
     if listed "$name" "${param[nodes]}"; then
       staying+=("$name")
-    elif listed "$name" "${param[lost]}"; then
-      lost+=("$name")
     else
       leaving+=("$name")
     fi
   done
-  # Dead hosts go first: living masters may be needed for the quorum until then, and a new host may have the address of a dead one.
-  for name in "${lost[@]}"; do
-    step "$name" remove_lost_node "$name"
-    note_nodes "${staying[@]}" "${lost[@]}" "${leaving[@]}"
-  done
-  # The approver refuses the certificate of a kubelet whose address another node has, and does not look at the request again.
-  [ "${#lost[@]}" -eq 0 ] || systemctl restart kubelet-serving-approver
   if [ "${#leaving[@]}" -gt 0 ]; then
     step "replacements" replacements_ready "$noted"
     at_end=(uncordon_all)
@@ -132,14 +133,37 @@ calico_ready_on() {
     -o 'jsonpath={.items[*].status.conditions[?(@.type=="Ready")].status}') != *False* ]]
 }
 
-# remove_lost_node NAME: lets the pods of a dead host start elsewhere, and deletes its node.
+# remove_lost_nodes COMMAND: removes the nodes that have `lost: true` in the config. COMMAND gets the name of each that keeps pods or volumes.
+remove_lost_nodes() {
+  local name noted
+  for name in ${param[lost]//,/ }; do
+    noted=$(noted_nodes)
+    # A node is not noted yet if its host died during the `up` in which it joined.
+    listed "$name" "${noted// /,}" || is_node "$name" || continue
+    step "$name" remove_lost_node "$name" "$1"
+    # The approver refuses the certificate of a new kubelet that has the address of this node, and does not look at the request again.
+    systemctl restart kubelet-serving-approver
+    # shellcheck disable=SC2086
+    note_nodes $noted
+  done
+}
+
+# remove_lost_node NAME COMMAND: lets the pods of a dead host start elsewhere, and deletes its node.
 remove_lost_node() {
   if is_node "$1"; then
     stacked_member_can_go "$1"
     release_volumes "$1"
+    if ! retry 180 2 node_is_empty "$1"; then
+      "$2" "$1"
+      return
+    fi
     renew_volumes "$1"
-    delete_node "$1"
   fi
+  delete_node "$1"
+}
+
+not_empty() {
+  die "the dead host $1 still has pods or attached volumes" "the controller-manager or the driver of a volume does not run" "ha health"
 }
 
 # empty_node NAME: moves the pods of a node to other nodes.

@@ -10,7 +10,6 @@ release_volumes() {
   retry 90 2 node_is Unknown "$1" || die "$1 has 'lost: true' in the config, but its kubelet reports" \
     "the host is alive" "switch it off; or delete 'lost: true' and run pulumi up. To remove the host then, delete its lines and run pulumi up again"
   api_kubectl taint node "$1" --overwrite node.kubernetes.io/out-of-service=nodeshutdown:NoExecute
-  retry 180 2 node_is_empty "$1" || die "the pods of the dead host $1 do not end" "the controller-manager does not run" "ha health"
 }
 
 # node_is_empty NAME: true if no pod is left that the taint of a dead node ends, and no volume is attached to the node.

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { TestCluster } from "./testCluster";
 
+const NO_RETRY = 'retry() { shift 2; "$@"; }';
+
 describe("remove-hosts.sh, with a real API server", () => {
   let cluster: TestCluster;
   TestCluster.each((made) => (cluster = made));
@@ -33,11 +35,20 @@ describe("remove-hosts.sh, with a real API server", () => {
     assert.equal(cluster.nodes(), "m1 w2 w3");
   });
 
+  it("does not take a node for gone when the API fails to read it", async () => {
+    for (const name of ["m1", "w1"]) cluster.add(name);
+    await cluster.remove("m1,w1");
+    const failing = `api_kubectl() { [[ $* != "get node w1 "* ]] && ${cluster.api.kubectl("admin")} "$@"; }`;
+    const { status, stderr } = await cluster.remove("m1", "", `${NO_RETRY}; ${failing}`);
+    assert.equal(status, 70);
+    assert.match(stderr, /the node w1 can't be read/);
+  });
+
   it("drains no node while a new one is not Ready", async () => {
     for (const name of ["m1", "w1"]) cluster.add(name);
     await cluster.remove("m1,w1");
     cluster.add("w2", "False");
-    const { status, stderr } = await cluster.remove("m1,w2", "", 'retry() { shift 2; "$@"; }');
+    const { status, stderr } = await cluster.remove("m1,w2", "", NO_RETRY);
     assert.equal(status, 70);
     assert.match(stderr, /the new node w2 is not Ready, so no other node was removed/);
     assert.equal(cluster.nodes(), "m1 w1 w2");
@@ -82,6 +93,48 @@ describe("remove-hosts.sh, with a real API server", () => {
     assert.equal(status, 0, stderr);
     assert.equal(cluster.host.read("/var/effect"), "NoExecute");
     assert.equal(cluster.nodes(), "m1");
+  });
+
+  describe("before new nodes join", () => {
+    const BUILT = 'touch "$STATE_DIR/built"';
+    beforeEach(async () => {
+      for (const name of ["m1", "w2"]) cluster.add(name);
+      cluster.add("w1", "Unknown");
+      await cluster.remove("m1,w1,w2");
+      cluster.host.fake("systemctl");
+    });
+
+    it("removes only lost nodes, and keeps the living ones noted for their removal", async () => {
+      const { status, stderr } = await cluster.removeLost("w1", BUILT);
+      assert.equal(status, 0, stderr);
+      assert.equal(cluster.nodes(), "m1 w2");
+      await cluster.remove("m1", "w1");
+      assert.equal(cluster.nodes(), "m1");
+    });
+
+    it("removes a lost node that died before an `up` could note it", async () => {
+      cluster.add("w3", "Unknown");
+      await cluster.removeLost("lb1,w3", BUILT);
+      assert.equal(cluster.nodes(), "m1 w1 w2");
+    });
+
+    it("leaves a node that keeps its pods to the later phase, which names it", async () => {
+      cluster.api.addPod("stuck", "w1");
+      const early = await cluster.removeLost("w1", `${BUILT}; ${NO_RETRY}`);
+      const late = await cluster.remove("m1,w2", "w1", NO_RETRY);
+      cluster.api.asAdmin(["delete", "pod", "stuck", "--force"]);
+      assert.equal(early.status, 0, early.stderr);
+      assert.match(late.stderr, /the dead host w1 still has pods/);
+      assert.equal(cluster.nodes(), "m1 w1 w2");
+    });
+
+    it("lets `up` go on if the master has yet to join, or the API does not answer", async () => {
+      for (const before of ["", `${BUILT}; ${NO_RETRY}; api_kubectl() { false; }`]) {
+        const { status, stderr } = await cluster.removeLost("w1", before);
+        assert.equal(status, 0, stderr);
+        assert.equal(cluster.nodes(), "m1 w1 w2");
+      }
+    });
   });
 
   it("does not wait for the pods of a lost node that tolerate its end", async () => {

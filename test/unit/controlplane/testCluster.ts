@@ -26,14 +26,22 @@ export class TestCluster {
 
   /** Runs phase `remove` for these nodes in the config. @param lost names of hosts that are dead for good @param before shell to run first */
   remove(nodes: string, lost = "", before = ""): Promise<ScriptResult> {
+    return this.run(`${before}\nphase_remove`, [`nodes=${nodes}`, `lost=${lost}`]);
+  }
+
+  /** Runs phase `remove_lost` for these dead hosts. @param before shell to run first */
+  removeLost(lost: string, before = ""): Promise<ScriptResult> {
+    return this.run(`${before}\nphase_remove_lost`, [`lost=${lost}`]);
+  }
+
+  private run(commands: string, parameters: string[]): Promise<ScriptResult> {
     return this.host.run(
       {
         phase: `api_kubectl() { ${this.api.kubectl("admin")} "$@"; }
           kubectl() { shift 2; api_kubectl "$@"; }
           find_members() { members=""; }
           undeclared_members_leave() { :; }
-          ${before}
-          phase_remove`,
+          ${commands}`,
         shell: [
           "etcd/scripts/members.sh",
           ...["drain", "volumes", "leave-etcd", "remove-hosts"].map(
@@ -41,7 +49,7 @@ export class TestCluster {
           ),
         ],
       },
-      [`nodes=${nodes}`, `lost=${lost}`],
+      parameters,
     );
   }
 
