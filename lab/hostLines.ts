@@ -28,11 +28,12 @@ export async function setLost(lab: Lab, name: string, lost = true): Promise<void
   });
 }
 
-/** Boots a host of this shape that does not run yet, and adds its lines to the config. */
-export async function addHost(lab: Lab, name: string, shape: Shape): Promise<void> {
+/** Boots a host of this shape that does not run yet, and adds its lines to the config. @param address by default that of the shape */
+export async function addHost(lab: Lab, name: string, shape: Shape, address?: string): Promise<void> {
   const all = hostsOf(shape);
-  const host = all.find((candidate) => candidate.name === name);
-  if (!host) throw new Error(`the shape has no host ${name}`);
+  const usual = all.find((candidate) => candidate.name === name);
+  if (!usual) throw new Error(`the shape has no host ${name}`);
+  const host = { ...usual, address: address ?? usual.address };
   const keys = await hosts.keys(
     lab,
     all.map((other) => other.name),

@@ -6,4 +6,5 @@ import { lab } from "./lab";
 export const deleteLines = (name: string) => hostLines.deleteLines(lab, name);
 export const restoreLines = (name: string) => hostLines.restoreLines(lab, name);
 export const setLost = (name: string, lost = true) => hostLines.setLost(lab, name, lost);
-export const addHost = (name: string, shape: Shape) => hostLines.addHost(lab, name, shape);
+export const addHost = (name: string, shape: Shape, address?: string) =>
+  hostLines.addHost(lab, name, shape, address);

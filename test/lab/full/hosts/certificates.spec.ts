@@ -1,11 +1,11 @@
 import { strict as assert } from "node:assert";
-import { ApiProbe, textOf } from "../../../../lab/probes/apiProbe";
 import { assertApiServersStartedInTurn, uptime } from "../../support/apiServers";
 import { upWithPackage } from "../../support/changedPackage";
+import { withClients, withWebService } from "../../support/clients";
 import { EXTERNAL, MASTERS, STACKED, withCluster } from "../../support/cluster";
 import { endCertificates, expireCertificates } from "../../support/expiredCertificates";
 import { waitForNodes } from "../../support/kubectl";
-import { lab, progress, runOn, up } from "../../support/lab";
+import { runOn, up } from "../../support/lab";
 import { eventually, scaled } from "../../support/timeouts";
 
 /** Makes `up` renew the certificates of Pulumi although they are new. */
@@ -38,6 +38,7 @@ for (const [title, shape] of [
   describe(`kubeadm's certificates, with ${title} etcd`, function () {
     this.timeout(scaled(1200) * 1000);
     withCluster(shape);
+    withWebService();
 
     it("are renewed by `up` before they end, on one master after the other, and no request fails", async () => {
       for (const master of MASTERS) {
@@ -46,15 +47,15 @@ for (const [title, shape] of [
       }
       const before = await served();
       const since = await uptime();
-      // An API server that is asked to end refuses only /readyz, and answers all other requests for another 4 s.
-      const probe = await ApiProbe.start(lab, "https://192.168.10.100:6443/livez");
-      await upWithPackage([RENEW_EARLY]);
-      const answers = await probe.stop();
-      progress.say(`API: ${textOf(answers)}`);
+      const { api, writes } = (await withClients(() => upWithPackage([RENEW_EARLY]))).experience;
       await assertRenewed(before);
       await assertApiServersStartedInTurn(since);
-      assert(answers.answers > 50, "the client got no answers");
-      assert.deepEqual(answers.failures, []);
+      assert.deepEqual(writes.failures, []);
+      // By status 500 of /readyz an API server asks the load balancers to leave it out. It answers all other requests for another 4 s.
+      assert.deepEqual(
+        api.failures.filter((failure) => !failure.startsWith("500 ")),
+        [],
+      );
     });
 
     it("stay as they are in the next `up`", async () => {

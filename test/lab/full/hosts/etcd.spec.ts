@@ -3,6 +3,7 @@ import * as hosts from "../../../../lab/hosts/hosts";
 import { withClients, withWebService } from "../../support/clients";
 import { EXTERNAL, MASTERS, withCluster } from "../../support/cluster";
 import { etcdctl } from "../../support/etcd";
+import { assertNoLogins, assertWiped } from "../../support/hostAssertions";
 import { addHost, deleteLines, restoreLines, setLost } from "../../support/hostLines";
 import { secondsToMessage } from "../../support/eventLog";
 import { failingUp, lab, runOn, up } from "../../support/lab";
@@ -36,22 +37,17 @@ const letE1Lead = async () => {
 /** Hosts that an exchange of a member does not concern. */
 const OTHERS = ["e2", "e3", "w1", "w2"];
 
-/** Number of logins by ssh that each of these hosts has had. */
-const logins = () => Promise.all(OTHERS.map((host) => runOn(host, "journalctl -u ssh | grep -c Accepted")));
-
 describe("a host of external etcd", () => {
   withCluster(EXTERNAL);
   withWebService();
 
   it("is exchanged without a login to the members that stay, or to workers", async () => {
     await letE1Lead();
-    const before = await logins();
     await addHost("e4", { ...EXTERNAL, etcd: 4 });
     await deleteLines("e1");
-    await withClients(up);
-    assert.deepEqual(await logins(), before);
+    await assertNoLogins(OTHERS, () => withClients(up));
     assert.deepEqual(await members("e2"), ["e2", "e3", "e4"]);
-    assert.equal(await runOn("e1", "ls -d /etc/etcd /var/lib/etcd/member 2>/dev/null; true"), "");
+    await assertWiped("e1");
     const servers = ["202", "203", "204"].map((last) => `https://192.168.10.${last}:2379`).join(",");
     assert.deepEqual(await etcdServers(), [servers, servers, servers]);
   });

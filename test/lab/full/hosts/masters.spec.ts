@@ -1,15 +1,13 @@
 import { strict as assert } from "node:assert";
 import * as hosts from "../../../../lab/hosts/hosts";
-import { withClients, withWebService } from "../../support/clients";
+import { withClients, withClientsDuringFaults, withWebService, WORKER } from "../../support/clients";
 import { EXTERNAL, STACKED, withCluster } from "../../support/cluster";
+import { assertNoLogins, assertWiped } from "../../support/hostAssertions";
 import { addHost, deleteLines, restoreLines, setLost } from "../../support/hostLines";
 import { kubectl } from "../../support/kubectl";
 import { lab, runOn, up } from "../../support/lab";
 import { reinstall } from "../../support/reinstall";
 import { sleep } from "../../support/timeouts";
-
-/** Address of a worker, at which the clients call the Service. */
-const WORKER = "192.168.10.111";
 
 const masters = async () =>
   (
@@ -34,9 +32,9 @@ for (const [title, shape] of [
     it("is exchanged, although it is the first of the list", async () => {
       await addHost("m4", { ...shape, masters: 4 });
       await deleteLines("m1");
-      await withClients(up, WORKER);
+      await assertNoLogins(["m3", "w1", "w2"], () => withClients(up, WORKER));
       assert.deepEqual(await masters(), ["m2", "m3", "m4"]);
-      assert.equal(await runOn("m1", "ls -d /etc/kubernetes /var/lib/etcd/member 2>/dev/null; true"), "");
+      await assertWiped("m1");
       const servers = await runOn(
         "lb1",
         "sed -n 's/^ *server \\([^ ]*\\) .*/\\1/p' /etc/haproxy/ha-kubernetes.cfg | xargs",
@@ -46,7 +44,7 @@ for (const [title, shape] of [
 
     it("comes back reinstalled, with its new host key", async () => {
       await reinstall(["m4"], { ...shape, masters: 4 });
-      await up();
+      await withClientsDuringFaults(up, WORKER);
       assert.deepEqual(await masters(), ["m2", "m3", "m4"]);
       await runOn("m4", "ls /etc/kubernetes/manifests/kube-apiserver.yaml");
     });

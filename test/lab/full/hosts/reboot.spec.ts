@@ -1,14 +1,11 @@
 import { strict as assert } from "node:assert";
-import { busyWorker, withClients, withWebService } from "../../support/clients";
+import { busyWorker, withClients, withWebService, WORKER } from "../../support/clients";
 import { EXTERNAL, STACKED, withCluster } from "../../support/cluster";
 import { ha, startHa } from "../../support/ha";
 import { kubectl } from "../../support/kubectl";
 import { runOn } from "../../support/lab";
 import { eventually } from "../../support/timeouts";
 import { vipOwners } from "../../support/vip";
-
-/** Address of a worker, for clients of the Service while the masters reboot. */
-const WORKER = "192.168.10.111";
 
 /** Start of the host's process 1, which differs after each boot. */
 const started = (name: string) => runOn(name, "cut -d ' ' -f 22 /proc/1/stat");

@@ -2,9 +2,10 @@ import { strict as assert } from "node:assert";
 import { CHECK_IMAGE } from "../../../../components/spec/artifacts";
 import * as hosts from "../../../../lab/hosts/hosts";
 import { engineWithPackage, upWithPackage } from "../../support/changedPackage";
-import { busyWorker, withClients, withWebService } from "../../support/clients";
+import { busyWorker, withClients, withClientsDuringFaults, withWebService } from "../../support/clients";
 import { EXTERNAL, withCluster } from "../../support/cluster";
 import { apply, kubectl, waitFor } from "../../support/kubectl";
+import { assertNoLogins, assertWiped } from "../../support/hostAssertions";
 import { deleteLines, restoreLines, setLost } from "../../support/hostLines";
 import { lab, failingUp, runOn, up } from "../../support/lab";
 import { reinstall } from "../../support/reinstall";
@@ -49,12 +50,12 @@ describe("a worker whose lines are deleted", () => {
   it("is drained without a lost request, leaves the cluster, and is wiped", async () => {
     await withClients(up);
     assert(!(await nodes()).includes(worker));
-    assert.equal(await runOn(worker, "ls -d /etc/kubernetes /var/lib/ha-kubernetes 2>/dev/null; true"), "");
+    await assertWiped(worker);
   });
 
   it("joins again when its lines return", async () => {
     await restoreLines(worker);
-    await up();
+    await assertNoLogins(["m2", "m3", "e1", "lb1"], () => withClients(up));
     assert.equal((await nodes()).length, 7);
   });
 });
@@ -88,6 +89,7 @@ spec:
 
 describe("a dead worker", () => {
   withCluster(SHAPE);
+  withWebService();
   const nodeOfDatabase = () => kubectl("get", "pod", "db-0", "-o", "jsonpath={.spec.nodeName}");
 
   it("with `lost: true` leaves the cluster without a command on it, and its database starts elsewhere", async () => {
@@ -96,7 +98,7 @@ describe("a dead worker", () => {
     assert.equal(await nodeOfDatabase(), "w4");
     await hosts.kill(lab, "w4");
     await setLost("w4");
-    const { steps } = await up();
+    const { steps } = (await withClientsDuringFaults(up)).result;
     // The StatefulSet makes the pod again a moment after its old one was deleted.
     await eventually(60, () => waitFor(5, "--for=condition=Ready", "pod/db-0"));
     assert.notEqual(await nodeOfDatabase(), "w4");
@@ -121,7 +123,7 @@ describe("a dead worker", () => {
 
   it("comes back reinstalled, under its old name and with a new host key", async () => {
     await reinstall(["w4"], SHAPE);
-    await up();
+    await withClientsDuringFaults(up);
     assert((await nodes()).includes("w4"));
   });
 

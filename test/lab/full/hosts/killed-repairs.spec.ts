@@ -1,0 +1,47 @@
+import * as hosts from "../../../../lab/hosts/hosts";
+import { hostsOf, type Shape } from "../../../../lab/labHosts";
+import { withWebService } from "../../support/clients";
+import { EXTERNAL, STACKED, withCluster } from "../../support/cluster";
+import { disturbAndFinish } from "../../support/disturbedChange";
+import { assertHosts } from "../../support/hostAssertions";
+import { addHost, setLost } from "../../support/hostLines";
+import { SEED } from "../../support/killPoints";
+import { lab, progress } from "../../support/lab";
+import { reinstall } from "../../support/reinstall";
+
+/** Topologies, each with a host that is reinstalled, and with the replacements of hosts that die. */
+const TOPOLOGIES: { shape: Shape; reinstalled: string; replacements: Record<string, string> }[] = [
+  { shape: EXTERNAL, reinstalled: "e3", replacements: { e1: "e4", w1: "w4" } },
+  { shape: STACKED, reinstalled: "m3", replacements: { m2: "m4", lb2: "lb3" } },
+];
+
+for (const { shape, reinstalled, replacements } of TOPOLOGIES)
+  describe(`a repair with ${shape.topology} etcd, disturbed at random times (HA_LAB_SEED=${SEED})`, () => {
+    withCluster(shape);
+    withWebService();
+    const inConfig = new Set(hostsOf(shape).map(({ name }) => name));
+    let total = 0;
+    after(() => progress.say(`${total} disturbances with the seed ${SEED}`));
+
+    async function repair(dead: string, joins: string): Promise<void> {
+      const seed = `${SEED}/${dead}`;
+      // A member of etcd or a load balancer is built within seconds. A node takes longer, and waits until the dead one has left.
+      const seconds = /^[mw]/.test(dead) ? 40 : 12;
+      total += await disturbAndFinish({ seed, changing: [dead, joins], victims: [joins], seconds });
+      inConfig.delete(dead);
+      await assertHosts(inConfig.add(joins));
+    }
+
+    it(`is finished by another \`up\`: ${reinstalled} is reinstalled`, async () => {
+      await reinstall([reinstalled], shape);
+      await repair(reinstalled, reinstalled);
+    });
+
+    for (const [dead, joins] of Object.entries(replacements))
+      it(`is finished by another \`up\`: ${joins} replaces the dead ${dead}`, async () => {
+        await hosts.kill(lab, dead);
+        await setLost(dead);
+        await addHost(joins, { ...shape, etcd: 4, masters: 4, workers: 4, loadBalancers: 3 });
+        await repair(dead, joins);
+      });
+  });
