@@ -29,7 +29,6 @@ describe("remove-hosts.sh, with a real API server", () => {
     await cluster.remove("m1,w2,w3");
     cluster.api.addPod("shell", "w3", {}, { automountServiceAccountToken: false });
     const { status, stderr } = await cluster.remove("m1");
-    cluster.api.asAdmin(["delete", "pod", "shell", "--force"]);
     assert.equal(status, 70);
     assert.match(stderr, /w3 was not removed: nothing would start the pods default\/shell on another node/);
     assert.equal(cluster.nodes(), "m1 w2 w3");
@@ -122,7 +121,6 @@ describe("remove-hosts.sh, with a real API server", () => {
       cluster.api.addPod("stuck", "w1");
       const early = await cluster.removeLost("w1", `${BUILT}; ${NO_RETRY}`);
       const late = await cluster.remove("m1,w2", "w1", NO_RETRY);
-      cluster.api.asAdmin(["delete", "pod", "stuck", "--force"]);
       assert.equal(early.status, 0, early.stderr);
       assert.match(late.stderr, /the dead host w1 still has pods/);
       assert.equal(cluster.nodes(), "m1 w1 w2");

@@ -19,6 +19,7 @@ export class TestCluster {
     });
     TestHost.each((host) => use(new TestCluster(api, host)));
     afterEach(() => {
+      api.asAdmin(["delete", "pods", "--all", "--force"]);
       api.asAdmin(["delete", "nodes", "--all"]);
       api.asAdmin(["-n", "ha-kubernetes", "delete", "configmaps,leases", "--all"]);
     });
