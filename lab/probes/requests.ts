@@ -34,13 +34,12 @@ export interface Ended {
 /** Sends request after request with the load generator Vegeta; {@link endedRequests} reads the client's lines. */
 export async function startRequests(lab: Lab, { url, posts }: Requests): Promise<Client> {
   const vegeta = await vegetaOf(lab);
-  const attack = `attack -rate=${RATE}/s -duration=0 -timeout=${TIMEOUT}s -insecure -max-body=0 -http2=false`;
-  // GET requests have new connections, as new clients do. Writers share connections as the clients of Kubernetes do, because a handshake with two
-  // certificates costs the API server more than the request. A client of Kubernetes has one connection; without a limit Vegeta keeps as many as it
-  // ever needed at once, and after a move of the VIP opens all of them again.
+  const attack = `attack -rate=${RATE}/s -duration=0 -timeout=${TIMEOUT}s -insecure -max-body=0`;
+  // GET requests have new connections, as new clients do. Writers share one connection of HTTP/2, as the clients of Kubernetes do. With
+  // HTTP/1.1 a write is lost if it is sent just as an API server ends and closes its idle connections (RFC 9112, section 9.5).
   const how = posts
-    ? `-lazy -connections=4 -format=json -cert=${posts.identity} -key=${posts.identity}`
-    : "-keepalive=false";
+    ? `-lazy -format=json -cert=${posts.identity} -key=${posts.identity}`
+    : "-keepalive=false -http2=false";
   const input = posts ? targets(url, posts.body) : [`GET ${url}\n`];
   return startClient(lab, `${vegeta} ${attack} ${how} | ${vegeta} encode --to json`, input);
 }
