@@ -19,6 +19,8 @@ export interface Shape {
   readonly loadBalancers?: number;
   /** Parts that are left out; none by default. */
   readonly without?: readonly Part[];
+  /** Whether web-app is the only sample; by default all samples run. */
+  readonly onlyWebApp?: boolean;
 }
 
 /** 3 etcd members, 3 masters, 3 workers and 2 load balancers, with all parts. */
@@ -31,6 +33,14 @@ export const CORE_SHAPE = coreOf(DEFAULT_SHAPE);
 export function coreOf(shape: Shape): Shape {
   return { ...shape, without: [...new Set([...(shape.without ?? []), ...SERVICES])] };
 }
+
+/** The same shape with one sample, web-app, for clients to call. */
+export function withWebApp(shape: Shape): Shape {
+  return { ...shape, without: (shape.without ?? []).filter((part) => part !== "samples"), onlyWebApp: true };
+}
+
+/** The default hosts and one more of each role, to replace others. */
+export const WITH_SPARES: Shape = { ...DEFAULT_SHAPE, etcd: 4, masters: 4, workers: 4, loadBalancers: 3 };
 
 /** The smallest profile that allows this number of workers. */
 export function profileOf({ workers }: Pick<Shape, "workers">): ProfileName {

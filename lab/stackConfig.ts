@@ -77,7 +77,7 @@ export async function editConfig(lab: Lab, change: (cluster: Config) => void): P
 }
 
 /** The services on the cluster: all whose images the lab can make. */
-function services({ without = [] }: Shape) {
+function services({ without = [], onlyWebApp = false }: Shape) {
   const on = (part: Part) => !without.includes(part);
   return {
     storage: { localPath: { enabled: on("storage") } },
@@ -93,10 +93,10 @@ function services({ without = [] }: Shape) {
     ...(on("samples") && {
       samples: {
         webApp: true,
-        distributedApp: true,
-        nginxHa: on("metrics"),
+        distributedApp: !onlyWebApp,
+        nginxHa: !onlyWebApp && on("metrics"),
         nginxImage: LAB_NGINX_IMAGE,
-        mysql: { enabled: on("storage"), engine: "mariadb", image: LAB_MARIADB_IMAGE },
+        mysql: { enabled: !onlyWebApp && on("storage"), engine: "mariadb", image: LAB_MARIADB_IMAGE },
       },
     }),
   };

@@ -3,9 +3,9 @@ import type { Progress } from "../../ha/progress";
 import { addHost, deleteLines, setLost } from "../../lab/hostLines";
 import * as hosts from "../../lab/hosts/hosts";
 import type { Lab } from "../../lab/lab";
-import { CORE_SHAPE, hostsOf, type Shape } from "../../lab/labHosts";
+import { CORE_SHAPE, hostsOf, WITH_SPARES, withWebApp } from "../../lab/labHosts";
 import { withClients } from "../../lab/probes/clients";
-import { createWebService } from "../../lab/probes/webService";
+import { openSample } from "../../lab/probes/sample";
 import { prepare, pulumiUp, writeKubeconfig } from "../../lab/up";
 import { spread } from "../figures";
 import { clear } from "../variants";
@@ -20,9 +20,6 @@ const PAIRS: Readonly<Record<Kind, readonly [string, string]>> = {
   worker: ["w3", "w4"],
 };
 
-/** The cluster's hosts, and one more of each role. */
-const ALL_HOSTS: Shape = { ...CORE_SHAPE, etcd: 4, masters: 4, workers: 4, loadBalancers: 3 };
-
 /** Milliseconds after which the load balancers send no more requests to a dead master; its failover is not measured here. */
 const FAILOVER_MS = 10_000;
 
@@ -34,10 +31,10 @@ export async function measureExchanges(
   onResult: (exchange: Exchange) => void,
 ): Promise<void> {
   await clear(lab);
-  const engine = await prepare(lab, CORE_SHAPE, progress);
+  const engine = await prepare(lab, withWebApp(CORE_SHAPE), progress);
   const first = await progress.stage("first `up`", () => pulumiUp(lab, engine, progress));
   await writeKubeconfig(lab, engine);
-  await createWebService(lab);
+  await openSample(lab);
   const workers = hostsOf(CORE_SHAPE).filter(({ role }) => role === "worker");
   const firstBuild = spread(workers.map(({ name }) => workerSeconds(first.steps, name))).median;
   const inConfig = new Set(hostsOf(CORE_SHAPE).map(({ name }) => name));
@@ -46,7 +43,7 @@ export async function measureExchanges(
       const [one, other] = PAIRS[kind];
       const [leaves, joins] = inConfig.has(one) ? [one, other] : [other, one];
       progress.say(`== run ${run} of ${runs}: ${joins} replaces ${leaves} (${kind})`);
-      await addHost(lab, joins, ALL_HOSTS);
+      await addHost(lab, joins, WITH_SPARES);
       if (kind === "dead-master") await loseHost(lab, leaves);
       else await deleteLines(lab, leaves);
       const { result, experience } = await withClients(lab, progress, async () => {

@@ -2,13 +2,13 @@ import type { Progress } from "../../ha/progress";
 import type { Lab } from "../lab";
 import { ApiProbe, textOf, type Answers } from "./apiProbe";
 import { ApiWriter, type Watched } from "./apiWriter";
-import { webServiceUrl } from "./webService";
+import { sampleUrl } from "./sample";
 
 /** Experience of a cluster's clients. */
 export interface Experience {
   /** Answers to GET /readyz through the VIP. */
   readonly api: Answers;
-  /** Answers of the Service `web`, which has two pods on the workers. */
+  /** Answers of the sample web-app, through a Service. */
   readonly service: Answers;
   /** Answers to the writes. */
   readonly writes: Answers;
@@ -18,7 +18,7 @@ export interface Experience {
 }
 
 /**
- * Runs `work` while clients call the API and the Service `web`, write and watch. Fails if they get hardly any answers, as then nothing was measured.
+ * Runs `work` while clients call the API and the sample web-app, write and watch. Fails if they get hardly any answers, as then nothing was measured.
  *
  * @param node address of the node at whose port the clients call the Service; m1 by default
  */
@@ -29,7 +29,7 @@ export async function withClients<T>(
   node?: string,
 ): Promise<{ result: T; experience: Experience }> {
   const writer = await ApiWriter.start(lab, "default");
-  const probes = await Promise.all([ApiProbe.start(lab), ApiProbe.start(lab, webServiceUrl(node))]);
+  const probes = await Promise.all([ApiProbe.start(lab), ApiProbe.start(lab, sampleUrl(node))]);
   try {
     const result = await work();
     const [api, service] = await Promise.all([probes[0].stop(), probes[1].stop()]);

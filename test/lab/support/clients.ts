@@ -1,21 +1,26 @@
 import { strict as assert } from "node:assert";
+import { withWebApp, type Shape } from "../../../lab/labHosts";
 import * as probes from "../../../lab/probes/clients";
-import { createWebService } from "../../../lab/probes/webService";
+import { closeSample, openSample, SAMPLE } from "../../../lab/probes/sample";
+import { withCluster } from "./cluster";
 import { kubectl } from "./kubectl";
-import { lab, progress } from "./lab";
+import { failingUp, lab, progress } from "./lab";
 
 /** Address of w1, at which clients call the Service while masters change. */
 export const WORKER = "192.168.10.111";
 
-/** Creates the Service `web` before the tests of a suite, and deletes it after them. */
-export function withWebService(): void {
-  before(() => createWebService(lab));
-  after(() => kubectl("delete", "deployment/web", "service/web", "pdb/web", "--ignore-not-found"));
+/** Brings up a cluster of this shape with the sample web-app before the tests of a suite, and opens the sample to the clients. */
+export function withSampleCluster(shape: Shape): void {
+  withCluster(withWebApp(shape));
+  before(() => openSample(lab));
+  after(() => closeSample(lab));
 }
 
-/** Worker on which the first pod of the Service `web` runs. */
-export const busyWorker = () =>
-  kubectl("get", "pods", "-l", "app=web", "-o", "jsonpath={.items[0].spec.nodeName}");
+/** Runs kubectl in the sample's namespace. */
+export const inSample = (...args: string[]) => kubectl("-n", SAMPLE, ...args);
+
+/** Worker on which the first pod of the sample runs. */
+export const busyWorker = () => inSample("get", "pods", "-o", "jsonpath={.items[0].spec.nodeName}");
 
 /**
  * Runs `work` while clients call the cluster. Fails if the API had a gap of a second, if a request to the Service failed, or if an acknowledged
@@ -37,4 +42,9 @@ export async function withClientsDuringFaults<T>(work: () => Promise<T>, node?: 
   const { lostWrites, watch } = measured.experience;
   assert.deepEqual({ lostWrites, wrongEvents: watch.wrong }, { lostWrites: 0, wrongEvents: [] });
   return measured;
+}
+
+/** Runs an `up` that must fail because of a dead host, while clients call the cluster; returns its errors. */
+export async function failingUpWithClients(node?: string): Promise<string> {
+  return (await withClientsDuringFaults(failingUp, node)).result;
 }

@@ -15,6 +15,9 @@ export const EXTERNAL = CORE_SHAPE;
 /** The same with stacked etcd. */
 export const STACKED: Shape = { ...CORE_SHAPE, topology: "stacked" };
 
+/** Both of these. */
+export const TOPOLOGIES = [EXTERNAL, STACKED];
+
 /** External etcd and all services. */
 export const WITH_SERVICES: Shape = { ...DEFAULT_SHAPE, without: [] };
 

@@ -1,9 +1,8 @@
 import { strict as assert } from "node:assert";
 import * as hosts from "../../../lab/hosts/hosts";
-import { withClientsDuringFaults } from "./clients";
+import { inSample, withClientsDuringFaults } from "./clients";
 import { disturbedUp } from "./killedUp";
 import { random } from "./killPoints";
-import { kubectl } from "./kubectl";
 import { lab, progress, up } from "./lab";
 import { sleep } from "./timeouts";
 
@@ -22,19 +21,19 @@ interface Change {
 }
 
 /**
- * Disturbs an `up` in each way, at random times, then runs a plain `up`, all under the clients of the Service `web`. Fails if a pod of that
- * Service had to leave a host that did not change. Returns the number of disturbances that came before the end of their `up`.
+ * Disturbs an `up` in each way, at random times, then runs a plain `up`, all under the clients of the sample. Fails if a pod of the
+ * sample had to leave a host that did not change. Returns the number of disturbances that came before the end of their `up`.
  */
 export async function disturbAndFinish(change: Change): Promise<number> {
   const elsewhere = change.changing.map((host) => `spec.nodeName!=${host}`).join(",");
-  const pods = await kubectl("get", "pods", "-l", "app=web", "--field-selector", elsewhere, "-o", "name");
+  const pods = await inSample("get", "pods", "--field-selector", elsewhere, "-o", "name");
   let count = 0;
   await withClientsDuringFaults(async () => {
     for (const disturbance of DISTURBANCES) if (await disturb(change, disturbance)) count += 1;
     await up();
   });
   assert(count > 0, "the change had ended before it could be disturbed");
-  await kubectl("get", "deployment/web", ...pods.split("\n").filter(Boolean));
+  await inSample("get", "deployment/web-app", ...pods.split("\n").filter(Boolean));
   return count;
 }
 

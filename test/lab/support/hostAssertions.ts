@@ -14,7 +14,7 @@ export async function assertHosts(inConfig: ReadonlySet<string>): Promise<void> 
       .map((name) => `${name} ${text}`);
   const fields =
     '{.metadata.name} {.status.conditions[?(@.type=="Ready")].status} {.spec.unschedulable}{"\\n"}';
-  // `up` does not wait for the routes of a node that was reinstalled or has lost its power.
+  // `up` does not wait for the routes of a node that has lost its power after the checks.
   await eventually(60, async () => {
     const nodes = await kubectl("get", "nodes", "-o", `jsonpath={range .items[*]}${fields}{end}`);
     const lines = nodes.trim().split("\n");
@@ -33,10 +33,23 @@ export async function assertHosts(inConfig: ReadonlySet<string>): Promise<void> 
   await eventually(30, async () => assert.equal((await vipOwners()).length, 1));
 }
 
-/** Fails unless the host has no files of the cluster. */
+/** Shell that prints files, processes, interfaces and firewall rules that a new host does not have. */
+const FIND_REMAINS = `
+  for path in /etc/kubernetes /etc/etcd /etc/containerd /etc/cni /opt/cni /var/lib/ha-kubernetes /var/cache/ha-kubernetes \\
+    /var/log/ha-kubernetes /run/ha-kubernetes /root/.ha-kubernetes-*; do [ ! -e "$path" ] || echo "$path"; done
+  find /var/lib/kubelet /var/lib/containerd /var/lib/etcd -mindepth 1 2>/dev/null | head -n 3
+  for name in kubelet containerd etcd haproxy keepalived; do ! systemctl is-active --quiet "$name" || echo "$name runs"; done
+  pgrep -l 'kube|etcd|containerd|haproxy|keepalived' || true
+  ip -o link | grep -E 'kube|cali|veth' || true
+  iptables-save 2>/dev/null | grep -E 'KUBE|CNI|MASQUERADE' | head -n 3 || true
+  ls /usr/local/bin /usr/local/sbin`;
+
+/** Fails unless the host is like new. */
 export async function assertWiped(host: string): Promise<void> {
-  const folders = "/etc/kubernetes /etc/etcd /var/lib/etcd/member /var/lib/ha-kubernetes";
-  assert.equal(await runOn(host, `ls -d ${folders} 2>/dev/null; true`), "");
+  // The kernel removes a pod's network interfaces a moment after its last process.
+  await eventually(30, async () =>
+    assert.equal(await runOn(host, FIND_REMAINS), "/usr/local/bin:\n\n/usr/local/sbin:", `left on ${host}`),
+  );
 }
 
 /** Runs `work`, and fails if one of these hosts had a login by ssh meanwhile. */

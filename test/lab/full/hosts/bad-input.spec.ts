@@ -4,7 +4,14 @@ import * as hosts from "../../../../lab/hosts/hosts";
 import { lockFiles } from "../../../../lab/lock";
 import { CommandError } from "../../../../lab/run";
 import { engineOf } from "../../../../lab/up";
-import { EXTERNAL, withCluster } from "../../support/cluster";
+import {
+  failingUpWithClients,
+  withClients,
+  withClientsDuringFaults,
+  withSampleCluster,
+  WORKER,
+} from "../../support/clients";
+import { TOPOLOGIES } from "../../support/cluster";
 import { deleteLines, restoreLines, setLost } from "../../support/hostLines";
 import { apply, kubectl, waitFor } from "../../support/kubectl";
 import { failingUp, lab, up } from "../../support/lab";
@@ -48,54 +55,58 @@ async function killWhileDrained(): Promise<void> {
   await hosts.kill(lab, "w3");
 }
 
-describe("a change of hosts that can't be carried out", () => {
-  withCluster({ ...EXTERNAL, workers: 4 });
-  after(() => kubectl("delete", "deployment/slow", "pod/shell", "--ignore-not-found", "--wait=false"));
+for (const shape of TOPOLOGIES)
+  describe(`a change of hosts that can't be carried out, with ${shape.topology} etcd`, () => {
+    withSampleCluster({ ...shape, workers: 4 });
+    after(() => kubectl("delete", "deployment/slow", "pod/shell", "--ignore-not-found", "--wait=false"));
 
-  it("names a pod without a controller, and leaves its worker in service", async () => {
-    const spec = { nodeName: "w4", containers: [{ name: "shell", image: CHECK_IMAGE, args: ["pause"] }] };
-    await apply(JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata: { name: "shell" }, spec }));
-    await deleteLines("w4");
-    assert.match(await preview(), /Pods to delete first, .*: default\/shell \(on w4\)/);
-    assert.match(await failingUp(), /w4 was not removed: nothing would start the pods default\/shell/);
-    assert.equal(await kubectl("get", "node", "w4", "-o", "jsonpath={.spec.unschedulable}"), "");
-    await kubectl("delete", "pod", "shell");
-  });
+    it("names a pod without a controller, and leaves its worker in service", async () => {
+      const spec = { nodeName: "w4", containers: [{ name: "shell", image: CHECK_IMAGE, args: ["pause"] }] };
+      await apply(JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata: { name: "shell" }, spec }));
+      await deleteLines("w4");
+      assert.match(await preview(), /Pods to delete first, .*: default\/shell \(on w4\)/);
+      assert.match(
+        (await withClients(failingUp)).result,
+        /w4 was not removed: nothing would start the pods default\/shell/,
+      );
+      assert.equal(await kubectl("get", "node", "w4", "-o", "jsonpath={.spec.unschedulable}"), "");
+      await kubectl("delete", "pod", "shell");
+    });
 
-  it("refuses a second operator while the first one's `up` goes on", async () => {
-    const second = async () => {
-      await eventually(60, async () => assert((await lockFiles(lab)).length > 0));
-      const engine = await engineOf(lab);
-      const error: unknown = await engine
-        .pulumi(["up", "--yes", "--skip-preview"])
-        .catch((refusal: unknown) => refusal);
-      assert(error instanceof CommandError, "both ran at once");
-      assert.match(error.output, /the stack is currently locked/);
-    };
-    await Promise.all([up(), second()]);
-    assert(!(await nodes()).includes("w4"));
-  });
+    it("refuses a second operator while the first one's `up` goes on", async () => {
+      const second = async () => {
+        await eventually(60, async () => assert((await lockFiles(lab)).length > 0));
+        const engine = await engineOf(lab);
+        const error: unknown = await engine
+          .pulumi(["up", "--yes", "--skip-preview"])
+          .catch((refusal: unknown) => refusal);
+        assert(error instanceof CommandError, "both ran at once");
+        assert.match(error.output, /the stack is currently locked/);
+      };
+      await withClients(() => Promise.all([up(), second()]));
+      assert(!(await nodes()).includes("w4"));
+    });
 
-  it("takes out a worker that dies while it is drained, and names the cure", async () => {
-    await restoreLines("w4");
-    await up();
-    await startSlowPod();
-    await deleteLines("w3");
-    const [errors] = await Promise.all([failingUp(), killWhileDrained()]);
-    assert.match(errors, /w3 left the cluster, but can't be wiped.*lost: true/);
-    assert(!(await nodes()).includes("w3"));
-    await restoreLines("w3");
-    await setLost("w3");
-    await up();
-  });
+    it("takes out a worker that dies while it is drained, and names the cure", async () => {
+      await restoreLines("w4");
+      await up();
+      await startSlowPod();
+      await deleteLines("w3");
+      const [errors] = await Promise.all([failingUpWithClients(), killWhileDrained()]);
+      assert.match(errors, /w3 left the cluster, but can't be wiped.*lost: true/);
+      assert(!(await nodes()).includes("w3"));
+      await restoreLines("w3");
+      await setLost("w3");
+      await up();
+    });
 
-  it("says within a minute that the first master is dead, and how to go on without it", async () => {
-    await hosts.kill(lab, "m1");
-    await deleteLines("w3");
-    await failingUp();
-    assert((await secondsToMessage(/m1 is the first master in the config/)) < 60);
-    await setLost("m1");
-    await up();
-    assert.deepEqual(await nodes(), ["m2", "m3", "w1", "w2", "w4"]);
+    it("says within a minute that the first master is dead, and how to go on without it", async () => {
+      await hosts.kill(lab, "m1");
+      await deleteLines("w3");
+      await failingUpWithClients(WORKER);
+      assert((await secondsToMessage(/m1 is the first master in the config/)) < 60);
+      await setLost("m1");
+      await withClientsDuringFaults(up, WORKER);
+      assert.deepEqual(await nodes(), ["m2", "m3", "w1", "w2", "w4"]);
+    });
   });
-});

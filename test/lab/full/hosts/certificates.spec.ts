@@ -1,8 +1,8 @@
 import { strict as assert } from "node:assert";
 import { assertApiServersStartedInTurn, uptime } from "../../support/apiServers";
 import { upWithPackage } from "../../support/changedPackage";
-import { withClients, withWebService } from "../../support/clients";
-import { EXTERNAL, MASTERS, STACKED, withCluster } from "../../support/cluster";
+import { withClients, withSampleCluster } from "../../support/clients";
+import { MASTERS, TOPOLOGIES } from "../../support/cluster";
 import { endCertificates, expireCertificates } from "../../support/expiredCertificates";
 import { waitForNodes } from "../../support/kubectl";
 import { runOn, up } from "../../support/lab";
@@ -31,14 +31,10 @@ async function assertRenewed(before: readonly string[]): Promise<void> {
   }
 }
 
-for (const [title, shape] of [
-  ["external", EXTERNAL],
-  ["stacked", STACKED],
-] as const)
-  describe(`kubeadm's certificates, with ${title} etcd`, function () {
+for (const shape of TOPOLOGIES)
+  describe(`kubeadm's certificates, with ${shape.topology} etcd`, function () {
     this.timeout(scaled(1200) * 1000);
-    withCluster(shape);
-    withWebService();
+    withSampleCluster(shape);
 
     it("are renewed by `up` before they end, on one master after the other, and no request fails", async () => {
       for (const master of MASTERS) {
@@ -56,6 +52,8 @@ for (const [title, shape] of [
         api.failures.filter((failure) => !failure.startsWith("500 ")),
         [],
       );
+      // They do so within 0.75 s, in which a third of 15 requests reaches that server.
+      assert(api.failed <= 5 * MASTERS.length, `${api.failed} answers with status 500`);
     });
 
     it("stay as they are in the next `up`", async () => {

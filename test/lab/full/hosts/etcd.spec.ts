@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import * as hosts from "../../../../lab/hosts/hosts";
-import { withClients, withWebService } from "../../support/clients";
-import { EXTERNAL, MASTERS, withCluster } from "../../support/cluster";
+import { failingUpWithClients, withClients, withSampleCluster } from "../../support/clients";
+import { EXTERNAL, MASTERS } from "../../support/cluster";
 import { etcdctl } from "../../support/etcd";
 import { assertNoLogins, assertWiped } from "../../support/hostAssertions";
 import { addHost, deleteLines, restoreLines, setLost } from "../../support/hostLines";
@@ -38,8 +38,7 @@ const letE1Lead = async () => {
 const OTHERS = ["e2", "e3", "w1", "w2"];
 
 describe("a host of external etcd", () => {
-  withCluster(EXTERNAL);
-  withWebService();
+  withSampleCluster(EXTERNAL);
 
   it("is exchanged without a login to the members that stay, or to workers", async () => {
     await letE1Lead();
@@ -85,13 +84,14 @@ describe("a host of external etcd", () => {
   it("whose lines are deleted although it is dead leaves too, and the error names the cure", async () => {
     await hosts.kill(lab, "e4");
     await deleteLines("e4");
-    assert.match(await failingUp(), /e4 left the cluster, but can't be wiped.*lost: true/);
+    assert.match(await failingUpWithClients(), /e4 left the cluster, but can't be wiped.*lost: true/);
     assert.deepEqual(await members("e1"), ["e1", "e3"]);
   });
 
   it("that was removed and returns does not rejoin by itself, and joins anew with its old disk", async () => {
     await hosts.start(lab, "e4");
     await restoreLines("e4");
+    assert.match(await failingUp(), /192\.168\.10\.204 is in the config, but its removal has begun/);
     await setLost("e4");
     await up();
     await secondsToMessage(/e4 has `lost: true` in the config, but answers by ssh/);

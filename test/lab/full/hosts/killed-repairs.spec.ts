@@ -1,7 +1,7 @@
 import * as hosts from "../../../../lab/hosts/hosts";
-import { hostsOf, type Shape } from "../../../../lab/labHosts";
-import { withWebService } from "../../support/clients";
-import { EXTERNAL, STACKED, withCluster } from "../../support/cluster";
+import { hostsOf, WITH_SPARES, type Shape } from "../../../../lab/labHosts";
+import { withSampleCluster } from "../../support/clients";
+import { EXTERNAL, STACKED } from "../../support/cluster";
 import { disturbAndFinish } from "../../support/disturbedChange";
 import { assertHosts } from "../../support/hostAssertions";
 import { addHost, setLost } from "../../support/hostLines";
@@ -17,8 +17,7 @@ const TOPOLOGIES: { shape: Shape; reinstalled: string; replacements: Record<stri
 
 for (const { shape, reinstalled, replacements } of TOPOLOGIES)
   describe(`a repair with ${shape.topology} etcd, disturbed at random times (HA_LAB_SEED=${SEED})`, () => {
-    withCluster(shape);
-    withWebService();
+    withSampleCluster(shape);
     const inConfig = new Set(hostsOf(shape).map(({ name }) => name));
     let total = 0;
     after(() => progress.say(`${total} disturbances with the seed ${SEED}`));
@@ -41,7 +40,7 @@ for (const { shape, reinstalled, replacements } of TOPOLOGIES)
       it(`is finished by another \`up\`: ${joins} replaces the dead ${dead}`, async () => {
         await hosts.kill(lab, dead);
         await setLost(dead);
-        await addHost(joins, { ...shape, etcd: 4, masters: 4, workers: 4, loadBalancers: 3 });
+        await addHost(joins, WITH_SPARES);
         await repair(dead, joins);
       });
   });

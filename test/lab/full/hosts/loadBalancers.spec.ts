@@ -1,14 +1,13 @@
 import { strict as assert } from "node:assert";
 import * as hosts from "../../../../lab/hosts/hosts";
-import { withClients, withWebService } from "../../support/clients";
-import { EXTERNAL, withCluster } from "../../support/cluster";
+import { WITH_SPARES } from "../../../../lab/labHosts";
+import { withClients, withSampleCluster } from "../../support/clients";
+import { TOPOLOGIES } from "../../support/cluster";
 import { addHost, deleteLines, restoreLines } from "../../support/hostLines";
 import { editConfig, lab, runOn, up } from "../../support/lab";
 import { reinstall } from "../../support/reinstall";
 import { sleep } from "../../support/timeouts";
 import { vipOwners, VipObserver } from "../../support/vip";
-
-const SHAPE = { ...EXTERNAL, loadBalancers: 3 };
 
 /** Seconds after `up` in which a preferred host that has returned takes the VIP: 2 checks, then 5 s of work without a failure. */
 const RETURN_SECONDS = 15;
@@ -29,41 +28,41 @@ async function upWithOwners(owners: readonly string[], secondsMore = 0): Promise
 const configOf = (host: string) =>
   runOn(host, "cat /etc/keepalived/keepalived.conf /etc/haproxy/ha-kubernetes.cfg 2>/dev/null; true");
 
-describe("a load balancer", () => {
-  withCluster(EXTERNAL);
-  withWebService();
+for (const shape of TOPOLOGIES)
+  describe(`a load balancer, with ${shape.topology} etcd`, () => {
+    withSampleCluster(shape);
 
-  it("is replaced by one edit, although it has the VIP", async () => {
-    assert.deepEqual(await vipOwners(), ["lb1"]);
-    await addHost("lb3", SHAPE);
-    await deleteLines("lb1");
-    await upWithOwners(["lb1", "lb2"]);
-    assert.equal(await configOf("lb1"), "");
-  });
-
-  it("leaves dead, by `lost: true`, while another one joins", async () => {
-    await hosts.kill(lab, "lb2");
-    await restoreLines("lb1");
-    await editConfig((cluster) => {
-      for (const host of cluster.hosts) if (host.name === "lb2") Object.assign(host, { lost: true });
+    it("is replaced by one edit, although it has the VIP", async () => {
+      assert.deepEqual(await vipOwners(), ["lb1"]);
+      await addHost("lb3", WITH_SPARES);
+      await deleteLines("lb1");
+      await upWithOwners(["lb1", "lb2"]);
+      assert.equal(await configOf("lb1"), "");
     });
-    // Until the VIP has moved.
-    await sleep(3000);
-    await upWithOwners(["lb3"]);
-    assert.doesNotMatch(await configOf("lb3"), /192\.168\.10\.12\b/);
-    await deleteLines("lb2");
-    await upWithOwners(["lb3"]);
-  });
 
-  it("does not take the VIP when it boots after it was removed", async () => {
-    await hosts.start(lab, "lb2");
-    const observer = new VipObserver();
-    await sleep(20_000);
-    assert.deepEqual(await observer.stop(), ["lb3"]);
-  });
+    it("leaves dead, by `lost: true`, while another one joins", async () => {
+      await hosts.kill(lab, "lb2");
+      await restoreLines("lb1");
+      await editConfig((cluster) => {
+        for (const host of cluster.hosts) if (host.name === "lb2") Object.assign(host, { lost: true });
+      });
+      // Until the VIP has moved.
+      await sleep(3000);
+      await upWithOwners(["lb3"]);
+      assert.doesNotMatch(await configOf("lb3"), /192\.168\.10\.12\b/);
+      await deleteLines("lb2");
+      await upWithOwners(["lb3"]);
+    });
 
-  it("comes back reinstalled, with a new host key, and takes the VIP again", async () => {
-    await reinstall(["lb3"], SHAPE);
-    await upWithOwners(["lb1", "lb3"], RETURN_SECONDS);
+    it("does not take the VIP when it boots after it was removed", async () => {
+      await hosts.start(lab, "lb2");
+      const observer = new VipObserver();
+      await sleep(20_000);
+      assert.deepEqual(await observer.stop(), ["lb3"]);
+    });
+
+    it("comes back reinstalled, with a new host key, and takes the VIP again", async () => {
+      await reinstall(["lb3"], WITH_SPARES);
+      await upWithOwners(["lb1", "lb3"], RETURN_SECONDS);
+    });
   });
-});

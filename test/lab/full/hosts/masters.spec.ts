@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import * as hosts from "../../../../lab/hosts/hosts";
-import { withClients, withClientsDuringFaults, withWebService, WORKER } from "../../support/clients";
-import { EXTERNAL, STACKED, withCluster } from "../../support/cluster";
+import { withClients, withClientsDuringFaults, withSampleCluster, WORKER } from "../../support/clients";
+import { TOPOLOGIES } from "../../support/cluster";
 import { assertNoLogins, assertWiped } from "../../support/hostAssertions";
 import { addHost, deleteLines, restoreLines, setLost } from "../../support/hostLines";
 import { kubectl } from "../../support/kubectl";
@@ -21,13 +21,9 @@ const masters = async () =>
     )
   ).split(" ");
 
-for (const [title, shape] of [
-  ["external", EXTERNAL],
-  ["stacked", STACKED],
-] as const)
-  describe(`a master, with ${title} etcd`, () => {
-    withCluster(shape);
-    withWebService();
+for (const shape of TOPOLOGIES)
+  describe(`a master, with ${shape.topology} etcd`, () => {
+    withSampleCluster(shape);
 
     it("is exchanged, although it is the first of the list", async () => {
       await addHost("m4", { ...shape, masters: 4 });

@@ -1,6 +1,6 @@
-import { hostsOf } from "../../../../lab/labHosts";
-import { withWebService } from "../../support/clients";
-import { EXTERNAL, STACKED, withCluster } from "../../support/cluster";
+import { hostsOf, WITH_SPARES } from "../../../../lab/labHosts";
+import { withSampleCluster } from "../../support/clients";
+import { EXTERNAL, STACKED } from "../../support/cluster";
 import { disturbAndFinish } from "../../support/disturbedChange";
 import { assertHosts, assertWiped } from "../../support/hostAssertions";
 import { addHost, deleteLines, restoreLines } from "../../support/hostLines";
@@ -32,15 +32,13 @@ const TOPOLOGIES = [
 
 for (const { shape, pairs } of TOPOLOGIES)
   describe(`an exchange of hosts with ${shape.topology} etcd, disturbed at random times (HA_LAB_SEED=${SEED})`, () => {
-    withCluster(shape);
-    withWebService();
+    withSampleCluster(shape);
     const inConfig = new Set(hostsOf(shape).map(({ name }) => name));
     let total = 0;
 
     before(async () => {
-      const more = { ...shape, etcd: 4, masters: 4, workers: 4, loadBalancers: 3 };
       for (const [, spare] of pairs) {
-        await addHost(spare, more);
+        await addHost(spare, WITH_SPARES);
         await deleteLines(spare);
       }
     });

@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
-import { busyWorker, withClients, withWebService, WORKER } from "../../support/clients";
-import { EXTERNAL, STACKED, withCluster } from "../../support/cluster";
+import { busyWorker, withClients, withSampleCluster, WORKER } from "../../support/clients";
+import { EXTERNAL, STACKED } from "../../support/cluster";
 import { ha, startHa } from "../../support/ha";
 import { kubectl } from "../../support/kubectl";
 import { runOn } from "../../support/lab";
@@ -15,7 +15,7 @@ const cordoned = () => kubectl("get", "nodes", "--field-selector", "spec.unsched
 /** Number of other nodes whose pods a node can reach. */
 const routes = async (name: string) => Number(await runOn(name, "ip route show proto 17 | wc -l"));
 
-/** Reboots hosts by one command, while clients call the API and the Service `web` at this node. */
+/** Reboots hosts by one command, while clients call the API and the sample at this node. */
 async function reboot(names: readonly string[], node?: string): Promise<void> {
   const before = await Promise.all(names.map(started));
   await withClients(async () => assert.equal((await ha("reboot", ...names)).code, 0), node);
@@ -26,8 +26,7 @@ async function reboot(names: readonly string[], node?: string): Promise<void> {
 }
 
 describe("ha reboot, with external etcd", () => {
-  withCluster(EXTERNAL);
-  withWebService();
+  withSampleCluster(EXTERNAL);
 
   it("reboots a worker with a pod of a Service, without a lost request", async () => {
     await reboot([await busyWorker()]);
@@ -61,8 +60,7 @@ describe("ha reboot, with external etcd", () => {
 });
 
 describe("ha reboot, with etcd on the masters", () => {
-  withCluster(STACKED);
-  withWebService();
+  withSampleCluster(STACKED);
 
   it("reboots all masters", () => reboot(["m1", "m2", "m3"], WORKER));
 });

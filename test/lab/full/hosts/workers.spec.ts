@@ -1,64 +1,25 @@
 import { strict as assert } from "node:assert";
 import { CHECK_IMAGE } from "../../../../components/spec/artifacts";
 import * as hosts from "../../../../lab/hosts/hosts";
+import type { Shape } from "../../../../lab/labHosts";
 import { engineWithPackage, upWithPackage } from "../../support/changedPackage";
-import { busyWorker, withClients, withClientsDuringFaults, withWebService } from "../../support/clients";
-import { EXTERNAL, withCluster } from "../../support/cluster";
+import {
+  busyWorker,
+  failingUpWithClients,
+  inSample,
+  withClients,
+  withClientsDuringFaults,
+  withSampleCluster,
+} from "../../support/clients";
+import { TOPOLOGIES } from "../../support/cluster";
 import { apply, kubectl, waitFor } from "../../support/kubectl";
 import { assertNoLogins, assertWiped } from "../../support/hostAssertions";
 import { deleteLines, restoreLines, setLost } from "../../support/hostLines";
+import { killedUp } from "../../support/killedUp";
 import { lab, failingUp, runOn, up } from "../../support/lab";
 import { reinstall } from "../../support/reinstall";
 import { eventually, sleep } from "../../support/timeouts";
 import { secondsToMessage } from "../../support/eventLog";
-
-const SHAPE = { ...EXTERNAL, workers: 4 };
-
-const nodes = async () =>
-  (await kubectl("get", "nodes", "-o", "jsonpath={.items[*].metadata.name}")).split(" ");
-
-describe("a worker whose lines are deleted", () => {
-  withCluster(SHAPE);
-  withWebService();
-  let worker = "";
-
-  it("stays as it is while a disruption budget keeps its pods, also with --continue-on-error", async () => {
-    worker = await busyWorker();
-    await kubectl("patch", "pdb", "web", "-p", '{"spec": {"minAvailable": 2}}');
-    await deleteLines(worker);
-    const shorter = {
-      file: "components/controlplane/scripts/drain.sh",
-      from: "DRAIN_SECONDS=300",
-      to: "DRAIN_SECONDS=15",
-    };
-    const refused = new RegExp(
-      `${worker} was not removed: after 15 s it still has the pods default/web-.*budgets.*: default/web`,
-    );
-    assert.match(await failingUp(() => upWithPackage([shorter])), refused);
-    const engine = await engineWithPackage([shorter]);
-    await assert.rejects(engine.pulumi(["up", "--yes", "--skip-preview", "--continue-on-error"]));
-    // Pulumi itself spared the host. Its own guard has to do so too.
-    await assert.rejects(
-      runOn(worker, `cd && bash .ha-kubernetes-worker.sh wipe host=${worker} address=192.0.2.1`),
-      /was not wiped, as it is still a node of the cluster/,
-    );
-    assert.match(await runOn(worker, "ls /etc/kubernetes"), /kubelet\.conf/);
-    assert.equal(await kubectl("get", "node", worker, "-o", "jsonpath={.spec.unschedulable}"), "");
-    await kubectl("patch", "pdb", "web", "-p", '{"spec": {"minAvailable": 1}}');
-  });
-
-  it("is drained without a lost request, leaves the cluster, and is wiped", async () => {
-    await withClients(up);
-    assert(!(await nodes()).includes(worker));
-    await assertWiped(worker);
-  });
-
-  it("joins again when its lines return", async () => {
-    await restoreLines(worker);
-    await assertNoLogins(["m2", "m3", "e1", "lb1"], () => withClients(up));
-    assert.equal((await nodes()).length, 7);
-  });
-});
 
 /** A StatefulSet of one pod, which starts on w4, with a volume on the node's disk. */
 const DATABASE = `
@@ -87,9 +48,55 @@ spec:
       spec: {storageClassName: local-path, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}
 `;
 
-describe("a dead worker", () => {
-  withCluster(SHAPE);
-  withWebService();
+const nodes = async () =>
+  (await kubectl("get", "nodes", "-o", "jsonpath={.items[*].metadata.name}")).split(" ");
+
+/** Sets the number of the sample's three pods that its disruption budget keeps. */
+const setBudget = (minAvailable: number) =>
+  inSample("patch", "pdb", "web-app", "-p", JSON.stringify({ spec: { minAvailable } }));
+
+function livingWorker(): void {
+  let worker = "";
+
+  it("stays as it is while a disruption budget keeps its pods, also with --continue-on-error", async () => {
+    worker = await busyWorker();
+    await setBudget(3);
+    await deleteLines(worker);
+    const shorter = {
+      file: "components/controlplane/scripts/drain.sh",
+      from: "DRAIN_SECONDS=300",
+      to: "DRAIN_SECONDS=15",
+    };
+    const refused = new RegExp(
+      `${worker} was not removed: after 15 s it still has the pods web-app/web-app-.*budgets.*: web-app/web-app`,
+    );
+    assert.match(await failingUp(() => upWithPackage([shorter])), refused);
+    const engine = await engineWithPackage([shorter]);
+    await assert.rejects(engine.pulumi(["up", "--yes", "--skip-preview", "--continue-on-error"]));
+    // Pulumi itself spared the host. Its own guard has to do so too.
+    await assert.rejects(
+      runOn(worker, `cd && bash .ha-kubernetes-worker.sh wipe host=${worker} address=192.0.2.1`),
+      /was not wiped, as it is still a node of the cluster/,
+    );
+    assert.match(await runOn(worker, "ls /etc/kubernetes"), /kubelet\.conf/);
+    assert.equal(await kubectl("get", "node", worker, "-o", "jsonpath={.spec.unschedulable}"), "");
+    await setBudget(2);
+  });
+
+  it("is drained without a lost request, leaves the cluster, and is wiped", async () => {
+    await withClients(up);
+    assert(!(await nodes()).includes(worker));
+    await assertWiped(worker);
+  });
+
+  it("joins again when its lines return", async () => {
+    await restoreLines(worker);
+    await assertNoLogins(["m2", "m3", "lb1"], () => withClients(up));
+    assert.equal((await nodes()).length, 7);
+  });
+}
+
+function deadWorker(shape: Shape): void {
   const nodeOfDatabase = () => kubectl("get", "pod", "db-0", "-o", "jsonpath={.spec.nodeName}");
 
   it("with `lost: true` leaves the cluster without a command on it, and its database starts elsewhere", async () => {
@@ -121,16 +128,36 @@ describe("a dead worker", () => {
     assert((await nodes()).includes("w4"));
   });
 
-  it("comes back reinstalled, under its old name and with a new host key", async () => {
-    await reinstall(["w4"], SHAPE);
-    await withClientsDuringFaults(up);
+  it("is missed by `up` if `lost: true` is taken back after a killed removal, and returns by the named cure", async () => {
+    await hosts.kill(lab, "w4");
+    await setLost("w4");
+    await killedUp("lab-removal-master-remove", 0);
+    assert(!(await nodes()).includes("w4"));
+    await hosts.start(lab, "w4");
+    await setLost("w4", false);
+    assert.match(await failingUp(), /w4 is in the config, but its removal has begun.*delete its lines/);
+    await deleteLines("w4");
+    await up();
+    await assertWiped("w4");
+    await restoreLines("w4");
+    await up();
     assert((await nodes()).includes("w4"));
+  });
+
+  it("comes back reinstalled, under its old name and with a new host key", async () => {
+    await reinstall(["w4"], shape);
+    const { steps } = (await withClientsDuringFaults(up)).result;
+    assert(
+      steps.some(({ name }) => name.endsWith("-check")),
+      "the cluster was not checked",
+    );
+    await waitFor(0, "--for=condition=Ready", "node/w4");
   });
 
   it("whose lines are deleted leaves the cluster too, and `up` names the cure within a minute", async () => {
     await hosts.kill(lab, "w4");
     await deleteLines("w4");
-    assert.match(await failingUp(), /w4 left the cluster, but can't be wiped.*lost: true/);
+    assert.match(await failingUpWithClients(), /w4 left the cluster, but can't be wiped.*lost: true/);
     assert((await secondsToMessage(/w4 .*put its lines back.*lost: true/)) < 60);
     assert(!(await nodes()).includes("w4"));
   });
@@ -143,4 +170,11 @@ describe("a dead worker", () => {
     await up();
     assert(!(await nodes()).includes("w4"));
   });
-});
+}
+
+for (const shape of TOPOLOGIES.map((usual) => ({ ...usual, workers: 4 })))
+  describe(`with ${shape.topology} etcd,`, () => {
+    withSampleCluster(shape);
+    describe("a worker whose lines are deleted", livingWorker);
+    describe("a dead worker", () => deadWorker(shape));
+  });
