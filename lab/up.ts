@@ -47,7 +47,7 @@ export async function engineOf(lab: Lab): Promise<Engine> {
 
 /** Completes a shape with the lab's present values, or else the defaults. */
 async function completeShape(lab: Lab, wanted: Partial<Shape>): Promise<Shape> {
-  return { ...DEFAULT_SHAPE, ...(await readState(lab))?.shape, ...wanted };
+  return { ...DEFAULT_SHAPE, ...(await readState(lab))?.shape, onlyWebApp: false, ...wanted };
 }
 
 /** Prepares tools, hosts, servers and the stack's config; gives the engine, ready for `pulumi up`. */

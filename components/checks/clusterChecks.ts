@@ -57,6 +57,10 @@ export class ClusterChecks extends pulumi.ComponentResource {
         parameters: {
           ...checkParameters(cluster),
           ...volumeParameters(cluster.storage),
+          // Changes when a node is reinstalled.
+          host_keys: fingerprint(
+            [...cluster.hosts.masters, ...cluster.hosts.workers].map(({ ssh }) => ssh.hostKey),
+          ),
           services: fingerprint([
             storage,
             monitoring,

@@ -1,7 +1,9 @@
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
+import * as random from "@pulumi/random";
 import { MEMBERS_SCRIPT } from "../etcd/config";
 import { LIBRARY, RemoteHost, RoleScript, shellFile, type Resources } from "../host";
+import { fingerprint } from "../objects/fingerprint";
 import type { ClusterSpec } from "../spec/types";
 
 /** Arguments of {@link HostRemoval}. */
@@ -43,11 +45,18 @@ export class HostRemoval extends pulumi.ComponentResource {
     );
     const names = (list: readonly { name: string }[]) => list.map((node) => node.name).join(",");
     const members = topology === "stacked" ? hosts.masters : hosts.etcd;
-    const parameters = {
+    const nodes = names([...hosts.masters, ...hosts.workers]);
+    const declared = {
       members: members.map(({ address }) => address).join(","),
       lost: names(lostHosts),
     };
-    const nodes = names([...hosts.masters, ...hosts.workers]);
+    // A phase that fails keeps its old inputs in the state. This id is saved before, so the phase also runs when the operator takes the edit back.
+    const edit = new random.RandomString(
+      `${name}-edit`,
+      { length: 8, special: false, keepers: { hosts: fingerprint([nodes, declared]) } },
+      { parent: this },
+    );
+    const parameters = { ...declared, edit: edit.result };
     const nodeIsLost = lostHosts.some(({ role }) => role === "master" || role === "worker");
     this.lostRemoved = nodeIsLost ? [master.phase("remove_lost", { parameters })] : [];
     this.ready = [master.phase("remove", { parameters: { nodes, ...parameters } }, args.after)];

@@ -55,7 +55,9 @@ export class ApiWriter {
     // A few seconds after a restore the VIP moves to the preferred load balancer, which breaks connections.
     await retry(TIMEOUT, () => deleteWrites(lab, namespace));
     const list = ["get", "--raw", `/api/v1/namespaces/${namespace}/configmaps?limit=1`];
-    const { metadata } = JSON.parse(await kubectlIn(lab, list)) as { metadata: { resourceVersion: string } };
+    const { metadata } = JSON.parse(await retry(TIMEOUT, () => kubectlIn(lab, list))) as {
+      metadata: { resourceVersion: string };
+    };
     const url = configMaps(namespace);
     const identity = await writeIdentity(lab);
     const body = (number: number) => ({

@@ -44,7 +44,12 @@ describe("adding a worker", () => {
       );
       const { name } = parseCluster(config);
       assert.deepEqual(differences(await exampleRun(stack), await buildLike(stack, config)), {
-        changed: [name, `${name}-removal-master-remove`, `${name}-checks-master-check`],
+        changed: [
+          name,
+          `${name}-removal-edit`,
+          `${name}-removal-master-remove`,
+          `${name}-checks-master-check`,
+        ],
         added: [
           `${name}-worker-worker-new`,
           `${name}-worker-worker-new-script`,
@@ -61,7 +66,12 @@ describe("adding a worker", () => {
       cluster.hosts = cluster.hosts.filter((host) => host["name"] !== "worker-07");
     });
     const { changed } = differences(await exampleRun("medium"), await buildLike("medium", config));
-    assert.deepEqual(changed, ["medium", "medium-removal-master-remove", "medium-checks-master-check"]);
+    assert.deepEqual(changed, [
+      "medium",
+      "medium-removal-edit",
+      "medium-removal-master-remove",
+      "medium-checks-master-check",
+    ]);
   });
 });
 

@@ -55,4 +55,11 @@ describe("plugins: random.RandomString", () => {
     assert.match(id, /^[A-Za-z0-9]{16}$/);
     assert.equal(state["result"], id);
   });
+
+  it("is replaced when a keeper changes", async () => {
+    const inputs = (hosts: string) => ({ ...INPUTS, keepers: { hosts } });
+    const known = await created(randomString, inputs("a"));
+    assert.deepEqual(difference(randomString, known, inputs("a")).replaces, []);
+    assert.deepEqual(difference(randomString, known, inputs("b")).replaces, ["keepers"]);
+  });
 });

@@ -17,15 +17,21 @@ phase_remove_lost() {
   # Phase `remove` does this work if this master has yet to join, or if this `up` has yet to repair the API.
   [ -e "$STATE_DIR/built" ] && retry 5 1 noted_nodes >/dev/null || return 0
   # That phase also removes nodes that don't become empty: the driver that detaches their volumes may need a new worker to run on.
-  remove_lost_nodes true
+  remove_lost_nodes
 }
 
 # Runs after all new nodes have joined. Parameters: those of `remove_lost`, and `nodes`, the names of all nodes in the config.
 phase_remove() {
   local name noted staying=()
   # Dead hosts go first, as living masters may be needed for the quorum until then.
-  remove_lost_nodes not_empty
+  remove_lost_nodes
+  [ "${#not_empty[@]}" -eq 0 ] || die "the dead host ${not_empty[*]} still has pods or attached volumes" \
+    "the controller-manager or the driver of a volume does not run" "ha health"
   noted=$(noted_nodes)
+  if [ -n "$noted" ]; then
+    reopen_staying
+    refuse_removed_hosts
+  fi
   for name in $noted; do
     if listed "$name" "${param[nodes]}"; then
       staying+=("$name")
@@ -53,7 +59,6 @@ phase_remove() {
       note_nodes "${staying[@]}" "${leaving[@]}"
     done
   fi
-  [ -z "$noted" ] || uncordon_staying
   step "etcd" undeclared_members_leave
   # shellcheck disable=SC2086
   note_nodes ${param[nodes]//,/ }
@@ -82,12 +87,34 @@ uncordon_all() {
   done
 }
 
-# uncordon_staying: lets pods start again on nodes whose lines have come back after an earlier run was killed while it drained them.
-uncordon_staying() {
+# reopen_staying: lets pods start again on nodes that an earlier run began to empty, before the operator took the edit back.
+reopen_staying() {
   local name
   for name in $(api_kubectl get nodes -o 'jsonpath={.items[?(@.metadata.annotations.ha-kubernetes\.io/cordoned=="true")].metadata.name}'); do
     ! listed "$name" "${param[nodes]}" || uncordon "$name"
   done
+  for name in $(api_kubectl get nodes -o json |
+    jq -r '.items[] | select(any(.spec.taints[]?; .key == "node.kubernetes.io/out-of-service" and .value == "lost")).metadata.name'); do
+    ! listed "$name" "${param[nodes]}" || api_kubectl taint node "$name" node.kubernetes.io/out-of-service-
+  done
+}
+
+# refuse_removed_hosts: ends with an error if an earlier run has taken out a host of the config. Pulumi counts that host as built.
+refuse_removed_hosts() {
+  local host kept_out
+  kept_out=$(retry 30 1 api_kubectl -n ha-kubernetes get leases --selector ha-kubernetes.io/removed -o 'jsonpath={.items[*].spec.holderIdentity}')
+  for host in $kept_out; do
+    ! listed "$host" "${param[nodes]}" || removal_has_begun "$host"
+  done
+  find_members
+  for host in ${param[members]//,/ }; do
+    [[ $members = *" $host "* ]] || removal_has_begun "the etcd member at $host"
+  done
+}
+
+removal_has_begun() {
+  die "$1 is in the config, but its removal has begun" "an edit of the hosts was taken back after a pulumi up that did not end" \
+    "delete its lines, or add 'lost: true' if the host is dead, and run pulumi up; then you can add the host again"
 }
 
 # listed NAME LIST: true if the list, whose names are separated by commas, has the name.
@@ -114,6 +141,8 @@ NOTE
 declare -A removed=()
 # Those whose kubelet does not answer, and that are not known to be lost.
 unreachable=()
+# Lost nodes that were not removed, as they keep pods or volumes.
+not_empty=()
 
 # replacements_ready NOTED: waits until the nodes that are new in the config are Ready, as the pods of those that leave may need them.
 replacements_ready() {
@@ -133,14 +162,15 @@ calico_ready_on() {
     -o 'jsonpath={.items[*].status.conditions[?(@.type=="Ready")].status}') != *False* ]]
 }
 
-# remove_lost_nodes COMMAND: removes the nodes that have `lost: true` in the config. COMMAND gets the name of each that keeps pods or volumes.
+# remove_lost_nodes: removes the nodes that have `lost: true` in the config.
 remove_lost_nodes() {
   local name noted
+  [ -n "${param[lost]}" ] || return 0
+  noted=$(noted_nodes)
   for name in ${param[lost]//,/ }; do
-    noted=$(noted_nodes)
     # A node is not noted yet if its host died during the `up` in which it joined.
     listed "$name" "${noted// /,}" || is_node "$name" || continue
-    step "$name" remove_lost_node "$name" "$1"
+    step "$name" remove_lost_node "$name"
     # The approver refuses the certificate of a new kubelet that has the address of this node, and does not look at the request again.
     systemctl restart kubelet-serving-approver
     # shellcheck disable=SC2086
@@ -148,22 +178,18 @@ remove_lost_nodes() {
   done
 }
 
-# remove_lost_node NAME COMMAND: lets the pods of a dead host start elsewhere, and deletes its node.
+# remove_lost_node NAME: lets the pods of a dead host start elsewhere, and deletes its node.
 remove_lost_node() {
   if is_node "$1"; then
     stacked_member_can_go "$1"
     release_volumes "$1"
     if ! retry 180 2 node_is_empty "$1"; then
-      "$2" "$1"
+      not_empty+=("$1")
       return
     fi
     renew_volumes "$1"
   fi
   delete_node "$1"
-}
-
-not_empty() {
-  die "the dead host $1 still has pods or attached volumes" "the controller-manager or the driver of a volume does not run" "ha health"
 }
 
 # empty_node NAME: moves the pods of a node to other nodes.

@@ -9,7 +9,8 @@ release_volumes() {
   # A node counts as dead after its kubelet has not reported for 40 to 50 s.
   retry 90 2 node_is Unknown "$1" || die "$1 has 'lost: true' in the config, but its kubelet reports" \
     "the host is alive" "switch it off; or delete 'lost: true' and run pulumi up. To remove the host then, delete its lines and run pulumi up again"
-  api_kubectl taint node "$1" --overwrite node.kubernetes.io/out-of-service=nodeshutdown:NoExecute
+  # Kubernetes reads only the key. The value tells this taint from one that an operator has set.
+  api_kubectl taint node "$1" --overwrite node.kubernetes.io/out-of-service=lost:NoExecute
 }
 
 # node_is_empty NAME: true if no pod is left that the taint of a dead node ends, and no volume is attached to the node.

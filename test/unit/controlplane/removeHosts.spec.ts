@@ -126,6 +126,24 @@ describe("remove-hosts.sh, with a real API server", () => {
       assert.equal(cluster.nodes(), "m1 w1 w2");
     });
 
+    it("names a removed node whose `lost: true` was taken back, before another one leaves", async () => {
+      await cluster.removeLost("w1", BUILT);
+      const { stderr } = await cluster.remove("m1,w1", "", NO_RETRY);
+      assert.match(stderr, /w1 is in the config, but its removal has begun/);
+      assert.equal(cluster.nodes(), "m1 w2");
+    });
+
+    it("puts a node back in service whose `lost: true` was taken back in time, and keeps an operator's taint", async () => {
+      const key = "node.kubernetes.io/out-of-service";
+      cluster.api.asAdmin(["taint", "node", "w2", `${key}=nodeshutdown:NoExecute`]);
+      cluster.api.addPod("stuck", "w1");
+      await cluster.removeLost("w1", `${BUILT}; ${NO_RETRY}`);
+      const { status, stderr } = await cluster.remove("m1,w1,w2");
+      assert.equal(status, 0, stderr);
+      const values = `jsonpath={.items[*].spec.taints[?(@.key=="${key}")].value}`;
+      assert.equal(cluster.api.asAdmin(["get", "nodes", "-o", values]), "nodeshutdown");
+    });
+
     it("lets `up` go on if the master has yet to join, or the API does not answer", async () => {
       for (const before of ["", `${BUILT}; ${NO_RETRY}; api_kubectl() { false; }`]) {
         const { status, stderr } = await cluster.removeLost("w1", before);

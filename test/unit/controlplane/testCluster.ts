@@ -50,7 +50,7 @@ export class TestCluster {
           ),
         ],
       },
-      parameters,
+      ["members=", ...parameters],
     );
   }
 

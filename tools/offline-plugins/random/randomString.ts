@@ -6,6 +6,7 @@ import { lettersAndDigits, randomText } from "./randomPassword";
 /** A text of letters and digits that is no secret; it is its own id. */
 export const randomString: Resource = generatedResource({
   ...randomText,
+  optional: [...randomText.optional, "keepers"],
   async generate({ length }) {
     const result = lettersAndDigits(length);
     return { id: result, computed: { result, __meta: '{"schema_version":"2"}' } };

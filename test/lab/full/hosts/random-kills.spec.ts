@@ -55,7 +55,7 @@ for (const { shape, pairs } of TOPOLOGIES)
         await restoreLines(joins);
         const changing = [leaves, joins];
         const seed = `${SEED}/${shape.topology}/${i}`;
-        total += await disturbAndFinish({ seed, changing, victims: changing, seconds: 44 });
+        total += await disturbAndFinish({ seed, changing, victims: changing, seconds: 50 });
         await assertHosts(inConfig);
         await assertWiped(leaves);
       });

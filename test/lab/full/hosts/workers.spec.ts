@@ -68,7 +68,7 @@ function livingWorker(): void {
       to: "DRAIN_SECONDS=15",
     };
     const refused = new RegExp(
-      `${worker} was not removed: after 15 s it still has the pods web-app/web-app-.*budgets.*: web-app/web-app`,
+      `${worker} was not removed: after 15 s it still has the pods .*web-app/web-app-.*budgets.*web-app/web-app`,
     );
     assert.match(await failingUp(() => upWithPackage([shorter])), refused);
     const engine = await engineWithPackage([shorter]);
