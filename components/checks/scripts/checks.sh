@@ -26,6 +26,7 @@ set -euo pipefail
 #   fast=yes       only reads, creates no pods and repeats no check
 #   workloads=yes  also checks the users' workloads: pods and claims of all namespaces, budgets, events, usage, alerts
 #   services=HASH  not read; another value makes `up` run the checks again
+#   host_keys=HASH the same
 #   kubeconfig=F   default /etc/kubernetes/admin.conf
 
 # Runs the checks for `up` and prints the findings as the phase's output.

@@ -56,6 +56,8 @@ choose_server() {
 #   set|NAMESPACE|KIND/NAME|WANTED|READY|UPDATED|changed  numbers of pods; `changed`: its controller has not observed the newest generation yet
 #   lease|NAMESPACE|NAME|HOLDER|RENEWED|SECONDS
 #
+# Lines of pods and sets end with the field `separate` if each pod needs a host of its own.
+#
 # UPDATED counts the pods of the newest revision, because pulumi-kubernetes takes some rollouts for done that have not begun (issue 3329). With
 # the strategy OnDelete an operator replaces pods by hand, so outdated ones are no error, and UPDATED is the same as READY.
 check_cluster() {
@@ -132,38 +134,46 @@ look_at_versions() {
 # look_at_system_pods: whether the pods of the cluster's own namespaces run, and none is missing.
 look_at_system_pods() {
   local kind namespace name fields ready phase node waiting created wanted updated changed role part first="" count=0 bad=() masters=()
+  local separate workers=0 unplaced=() too_large=()
   declare -A pods=() lost=()
   while IFS='|' read -r kind namespace name fields; do
     case $kind in
     node)
       IFS='|' read -r ready _ _ role _ <<<"$fields"
-      [ "$role" != master ] || masters+=("$name")
+      if [ "$role" = master ]; then masters+=("$name"); else workers=$((workers + 1)); fi
       [ "$ready" = True ] || lost[$name]=1
       ;;
     pod)
-      IFS='|' read -r ready phase node waiting created <<<"$fields"
+      IFS='|' read -r ready phase node waiting created separate <<<"$fields"
       pods[$name]=1 count=$((count + 1))
       # The node has a finding of its own already.
       [ -z "${lost[${node:-none}]:-}" ] || continue
       if [ "$phase" = Succeeded ] || { [ "$phase" = Running ] && [ "$ready" = True ]; }; then continue; fi
       if is_new "$created"; then
         count=$((count - 1))
+      elif [ -n "$separate" ] && [ -z "$node" ]; then
+        unplaced+=("$name is $phase")
       else
         bad+=("$name is $phase$([ "$phase" != Running ] || echo " but not ready")${waiting:+, ${waiting% }}") first=${first:-"$namespace describe pod $name"}
       fi
       ;;
     # Pods that a set has not created yet are in no list of pods.
     set)
-      IFS='|' read -r wanted ready updated changed <<<"$fields"
+      IFS='|' read -r wanted ready updated changed separate <<<"$fields"
       pods[$name]=1
       [ -z "$changed" ] || updated=0
       [ "$updated" -ge "$ready" ] || ready=$updated
       # On a node that is not Ready a DaemonSet can't have a ready pod.
       [[ $name != daemonset/* ]] || ready=$((ready + ${#lost[@]}))
+      # Not a failure, or `up` could not end after a dead worker has left without a replacement.
+      if [ -n "$separate" ] && [ "$wanted" -gt "$workers" ] && [ "$wanted" -gt "$ready" ]; then
+        too_large+=("$name") wanted=$workers
+      fi
       [ "$wanted" -le "$ready" ] || { bad+=("$name has $ready of $wanted") first=${first:-"$namespace describe $name"}; }
       ;;
     esac
   done
+  [ "${#too_large[@]}" -gt 0 ] || bad+=("${unplaced[@]}")
   name=${param[network]:-}
   name=daemonset/${name#*/}
   if [ "$name" != daemonset/ ] && [ -z "${pods["$name"]:-}" ]; then
@@ -178,6 +188,8 @@ look_at_system_pods() {
   done
   if [ "${#bad[@]}" -gt 0 ] || [ "$count" -eq 0 ]; then
     finding fail system-pods "$(listed "${bad[@]:-there are none}")" "kubectl -n ${first:-kube-system get pods}"
+  elif [ "${#too_large[@]}" -gt 0 ]; then
+    finding warn system-pods "too few workers for all replicas of $(listed "${too_large[@]}")" "add a worker to the config, then pulumi up"
   else
     finding ok system-pods "$count pods run and are ready"
   fi

@@ -202,6 +202,15 @@ describe("checks.sh", () => {
         "fail deployment/coredns has 1 of 2",
       );
     });
+    it("only warn if a set needs more workers than there are, and has a pod on each", () => {
+      const withSet = (counts: string) => {
+        const waits = "pod|monitoring|a-1||Pending|||2026-01-01T00:00:00Z|separate";
+        return withLine(`${waits}\nset|monitoring|statefulset/a|${counts}||separate`);
+      };
+      assert.equal(withSet("2|1|2"), "warn too few workers for all replicas of statefulset/a");
+      assert.equal(withSet("2|0|2"), "fail statefulset/a has 0 of 1");
+      assert.equal(withSet("1|1|1"), "fail a-1 is Pending");
+    });
     it("fail if a set has outdated pods", () => {
       assert.equal(
         withLine("set|kube-system|deployment/coredns|2|2|1|"),

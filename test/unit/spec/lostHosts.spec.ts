@@ -36,6 +36,16 @@ describe("a host with `lost: true`", () => {
       deepEqual([hosts[role].some((host) => host.name === name), lostHosts[0]?.name], [false, name]);
     });
 
+  it("may be one of the three workers that the samples need", () => {
+    const config = { ...withLost("worker-3"), samples: { webApp: true, mysql: { enabled: true } } };
+    config.hosts.pop();
+    const paths = parseCluster(config, { builtWith: {} }).warnings.map(({ path }) => path);
+    deepEqual(
+      paths.filter((path) => path.startsWith("samples")),
+      ["samples.webApp", "samples.mysql.enabled"],
+    );
+  });
+
   it("is refused in a cluster that is not built yet", () => {
     match(
       problemsOf(withLost("worker-4")).join("\n"),

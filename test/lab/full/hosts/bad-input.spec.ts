@@ -109,4 +109,12 @@ for (const shape of TOPOLOGIES)
       await withClientsDuringFaults(up, WORKER);
       assert.deepEqual(await nodes(), ["m2", "m3", "w1", "w2", "w4"]);
     });
+
+    it("takes out a dead worker without a replacement, and warns that the sample lacks one", async () => {
+      await hosts.kill(lab, "w4");
+      await setLost("w4");
+      await withClientsDuringFaults(up, WORKER);
+      await secondsToMessage(/samples\.webApp .*needs 3 workers/);
+      assert.deepEqual(await nodes(), ["m2", "m3", "w1", "w2"]);
+    });
   });

@@ -9,7 +9,7 @@ import { health } from "../../support/ha";
 import { addHost, deleteLines, setLost } from "../../support/hostLines";
 import { lab, progress, up } from "../../support/lab";
 import { labels, targetsUp } from "../../support/prometheus";
-import { eventually, sleep } from "../../support/timeouts";
+import { eventually } from "../../support/timeouts";
 
 /** Monitoring and the samples. Logs and backups are left out, as two processors can't run them too without slow answers of the samples. */
 const SHAPE: Shape = { ...DEFAULT_SHAPE, without: ["logs", "backup"] };
@@ -19,14 +19,18 @@ describe("an exchange of hosts in a cluster with monitoring and samples", () => 
   before(() => openSample(lab));
   after(() => closeSample(lab));
 
+  it("takes out one of three workers when it is dead, and warns of the replicas that lack a worker", async () => {
+    await hosts.kill(lab, "w3");
+    await setLost("w3");
+    await up();
+    const pods = (await health()).findings.find(({ check }) => check === "system-pods");
+    assert.match(JSON.stringify(pods), /warn.*too few workers .*alertmanager.*web-app/);
+  });
+
   it("loses no request to a sample, and leaves no scrape target behind", async () => {
     await addHost("e4", WITH_SPARES);
     await deleteLines("e1");
     await addHost("w4", WITH_SPARES);
-    await hosts.kill(lab, "w3");
-    await setLost("w3");
-    // Until the Services have left out the pods of the dead worker.
-    await sleep(60_000);
     const client = await ApiProbe.start(lab, sampleUrl(WORKER));
     const answers = await up()
       .then(() => client.stop())
