@@ -6,7 +6,7 @@ import { parseFindings, type Finding } from "../../../components/checks/findings
 import { standaloneChecks } from "../../../components/checks/scripts";
 import { testFolder } from "../support/folder";
 
-/** Answers of the fake kubectl and curl. The templates that the checks pass to kubectl are tested in the lab only. */
+/** Answers of the fake kubectl and curl. The templates that the checks pass to kubectl are tested in facts.spec.ts and in the lab. */
 export interface FakeCluster {
   /** Lines of CHECK_FACTS. */
   facts: string[];

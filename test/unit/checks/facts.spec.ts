@@ -1,0 +1,24 @@
+import assert from "node:assert/strict";
+import { CHECK_VARIABLES } from "../../../components/checks/scripts";
+import { ApiServer } from "../node/apiServer";
+
+describe("the template of the checks, with a real API server", () => {
+  let api: ApiServer;
+  ApiServer.forSuite((server) => (api = server));
+
+  it("tells a pod that waits for a host of its own from others", () => {
+    const requiredDuringSchedulingIgnoredDuringExecution = [{ topologyKey: "kubernetes.io/hostname" }];
+    const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution } };
+    api.asAdmin(["create", "serviceaccount", "default"]);
+    api.addPod("placed", "w1");
+    api.addPod("waits", "", {}, { affinity });
+    const facts = api.asAdmin(["get", "pods", "-o", `go-template=${CHECK_VARIABLES.CHECK_FACTS}`]);
+    assert.deepEqual(
+      facts
+        .replaceAll(/\d{4}-\S+Z/g, "TIME")
+        .trim()
+        .split("\n"),
+      ["pod|default|placed||Pending|w1||TIME|", "pod|default|waits||Pending|||TIME|separate"],
+    );
+  });
+});
