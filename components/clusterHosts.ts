@@ -22,7 +22,7 @@ export function clusterHosts(name: string, args: HaClusterArgs, options: pulumi.
       ...common,
       clusterId: pki.clusterId,
       caCertPem: pki.clusterCa.trusted,
-      changeAfter: Promise.resolve().then(() => controlPlane.ready),
+      changeAfter: Promise.resolve().then((): pulumi.Resource[] => controlPlane.ready),
     },
     options,
   );

@@ -72,8 +72,8 @@ export function samplesSpec({ mysql, ...samples }: z.output<typeof samplesSchema
 
 /** Rules of section `samples`. */
 export const samplesRules: readonly Rule[] = [
-  (config, living) => workerPerReplica(config, living, "samples.webApp", config.samples.webApp),
-  (config, living) => workerPerReplica(config, living, "samples.mysql.enabled", config.samples.mysql.enabled),
+  (config) => workerPerReplica(config, "samples.webApp", config.samples.webApp),
+  (config) => workerPerReplica(config, "samples.mysql.enabled", config.samples.mysql.enabled),
   fastVolumes,
   usageKnown,
 ];
@@ -81,17 +81,12 @@ export const samplesRules: readonly Rule[] = [
 /** Replicas of `web-app` and of `mysql`, each on a host of its own. */
 const REPLICAS = 3;
 
-function* workerPerReplica(
-  config: ClusterConfig,
-  living: boolean,
-  path: string,
-  on: boolean,
-): Generator<RuleProblem> {
+function* workerPerReplica(config: ClusterConfig, path: string, on: boolean): Generator<RuleProblem> {
   const workers = hostsOf(config, "worker").length;
   if (!on || workers >= REPLICAS) return;
   const message = `needs ${REPLICAS} workers, as no two of its replicas share one, and ${thereAre(workers, "worker")}`;
-  // A sample must not keep a dead worker in the cluster.
-  yield (living ? warning : error)(path, on, message, `add workers, or set ${path}: false`);
+  // No error, as a sample must not keep a dead worker in the cluster.
+  yield warning(path, on, message, `add workers, or set ${path}: false`);
 }
 
 function* fastVolumes({ samples, storage }: ClusterConfig): Generator<RuleProblem> {

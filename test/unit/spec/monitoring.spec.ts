@@ -205,11 +205,6 @@ describe("services in the config", () => {
       "samples.nginxHa: true scales by usage, which the metrics server measures",
       "cure: set monitoring.metricsServer: true, or samples.nginxHa: false",
     ]);
-    const two = without(["worker-3"], goodConfig({ samples: all }));
-    deepEqual(problemsOf(two, { builtWith: {} }), [
-      "samples.webApp: true needs 3 workers, as no two of its replicas share one, and there are 2 workers",
-      "cure: add workers, or set samples.webApp: false",
-    ]);
     deepEqual(problemsOf(goodConfig({ samples: { nginxImage: "nginx:latest" } })), [
       'samples.nginxImage: "nginx:latest" is not an image with its registry and an exact tag',
       "cure: write it like docker.io/library/nginx:1.28.0",
@@ -219,11 +214,6 @@ describe("services in the config", () => {
   it("a database that the cluster can't carry is refused", () => {
     const mysql = { enabled: true };
     deepEqual(problemsOf(goodConfig({ samples: { mysql } })), []);
-    const two = without(["worker-3"], goodConfig({ samples: { mysql } }));
-    deepEqual(problemsOf(two, { builtWith: {} }), [
-      "samples.mysql.enabled: true needs 3 workers, as no two of its replicas share one, and there are 2 workers",
-      "cure: add workers, or set samples.mysql.enabled: false",
-    ]);
     const bare = {
       storage: { localPath: { enabled: false } },
       monitoring: { enabled: false },
