@@ -1,11 +1,11 @@
 import { z } from "zod";
 import type { ProfileName } from "./profiles";
-import { error, nodeCount, type Rule, type RuleProblem } from "./rules";
+import { enoughWorkers, error, nodeCount, type Rule, type RuleProblem } from "./rules";
 import { bucketSchema, withoutTls } from "./s3";
 import type { ClusterConfig } from "./schema";
 import { about, byProfile, days, volumeGiB, type DeepReadonly } from "./schemaHelpers";
 import { LOKI_REPLICAS_WITH_S3 } from "./services";
-import { enoughWorkers, fitsVolume, needsVolumes } from "./volumes";
+import { fitsVolume, needsVolumes } from "./volumes";
 
 /**
  * Defaults of each profile. Volumes are sized for 500 MiB of lines per node and day, compressed to a tenth, times two as a reserve.
@@ -81,7 +81,7 @@ function* bucket(config: ClusterConfig): Generator<RuleProblem> {
     yield error("logs.s3", s3.bucket, "is not used by VictoriaLogs", cure);
   }
   yield* withoutTls("logs.s3.url", s3.url, "what is logged");
-  if (store === "loki") yield* enoughWorkers(config, "logs", { Loki: LOKI_REPLICAS_WITH_S3 });
+  if (store === "loki") yield* enoughWorkers(config, "logs.enabled", { Loki: LOKI_REPLICAS_WITH_S3 });
 }
 
 /** MiB for a node's lines of one day: 500 MiB compressed to a tenth, times two as a reserve. */

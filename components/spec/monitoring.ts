@@ -1,13 +1,13 @@
 import { z } from "zod";
 import { GIB, PROFILES, type ProfileName } from "./profiles";
-import { error, hostsOf, nodeCount, warning, type Rule, type RuleProblem } from "./rules";
+import { enoughWorkers, error, hostsOf, nodeCount, warning, type Rule, type RuleProblem } from "./rules";
 import type { ClusterConfig } from "./schema";
 import { about, byProfile, days, secretName, text, volumeGiB, type DeepReadonly } from "./schemaHelpers";
 import { ALERTMANAGER_REPLICAS, PROMETHEUS_REPLICAS } from "./services";
 import { classesOn } from "./storageClasses";
 import { checkHostAndPort, checkMailAddress } from "./validators/addresses";
 import { checkChannel } from "./validators/names";
-import { enoughWorkers, fitsVolume, needsVolumes, SAMPLES_FILL } from "./volumes";
+import { fitsVolume, needsVolumes, SAMPLES_FILL } from "./volumes";
 
 /** Defaults of each profile; volumes and memory are for the default retention at the profile's largest size. */
 export const MONITORING_DEFAULTS: Record<
@@ -142,7 +142,7 @@ function* mailLogin({ monitoring: { enabled, receivers } }: ClusterConfig): Gene
 
 function* replicas(config: ClusterConfig): Generator<RuleProblem> {
   const counts = { Prometheus: PROMETHEUS_REPLICAS, Alertmanagers: ALERTMANAGER_REPLICAS };
-  if (config.monitoring.enabled) yield* enoughWorkers(config, "monitoring", counts);
+  if (config.monitoring.enabled) yield* enoughWorkers(config, "monitoring.enabled", counts);
 }
 
 /** The samples of all days fit Prometheus' volume. */

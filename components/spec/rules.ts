@@ -68,6 +68,24 @@ export function nodeCount(config: ClusterConfig): number {
   return hostsOf(config, "master").length + hostsOf(config, "worker").length;
 }
 
+/** Warns of fewer workers than replicas that each need a worker of their own. An error would keep a dead worker in the cluster. */
+export function* enoughWorkers(
+  config: ClusterConfig,
+  switchPath: string,
+  replicas: Readonly<Record<string, number>>,
+): Generator<RuleProblem> {
+  const workers = hostsOf(config, "worker").length;
+  const tooMany = Object.entries(replicas).filter(([, count]) => count > workers);
+  if (tooMany.length === 0) return;
+  const pods = tooMany.map(([noun, count]) => `${count} ${noun}`).join(" and ");
+  const message =
+    `runs ${pods}, each on a worker of its own, and ${thereAre(workers, "worker")}: ` +
+    "the rest stays Pending, and an `up` that changes them fails";
+  const missing = Math.max(...tooMany.map(([, count]) => count)) - workers;
+  const cure = `add ${plural(missing, "worker")}, or set ${switchPath}: false`;
+  yield warning(switchPath, true, message, cure);
+}
+
 /** "there is 1 worker", "there are 3 workers". */
 export function thereAre(count: number, noun: string): string {
   return `there ${count === 1 ? "is" : "are"} ${plural(count, noun)}`;

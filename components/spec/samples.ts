@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { error, hostsOf, thereAre, warning, type Rule, type RuleProblem } from "./rules";
+import { enoughWorkers, error, type Rule, type RuleProblem } from "./rules";
 import type { ClusterConfig } from "./schema";
 import { about, text, type DeepReadonly } from "./schemaHelpers";
 import { classesOn } from "./storageClasses";
@@ -71,22 +71,15 @@ export function samplesSpec({ mysql, ...samples }: z.output<typeof samplesSchema
 }
 
 /** Rules of section `samples`. */
-export const samplesRules: readonly Rule[] = [
-  (config) => workerPerReplica(config, "samples.webApp", config.samples.webApp),
-  (config) => workerPerReplica(config, "samples.mysql.enabled", config.samples.mysql.enabled),
-  fastVolumes,
-  usageKnown,
-];
+export const samplesRules: readonly Rule[] = [workerPerReplica, fastVolumes, usageKnown];
 
 /** Replicas of `web-app` and of `mysql`, each on a host of its own. */
 const REPLICAS = 3;
 
-function* workerPerReplica(config: ClusterConfig, path: string, on: boolean): Generator<RuleProblem> {
-  const workers = hostsOf(config, "worker").length;
-  if (!on || workers >= REPLICAS) return;
-  const message = `needs ${REPLICAS} workers, as no two of its replicas share one, and ${thereAre(workers, "worker")}`;
-  // No error, as a sample must not keep a dead worker in the cluster.
-  yield warning(path, on, message, `add workers, or set ${path}: false`);
+function* workerPerReplica(config: ClusterConfig): Generator<RuleProblem> {
+  const { webApp, mysql } = config.samples;
+  if (webApp) yield* enoughWorkers(config, "samples.webApp", { replicas: REPLICAS });
+  if (mysql.enabled) yield* enoughWorkers(config, "samples.mysql.enabled", { replicas: REPLICAS });
 }
 
 function* fastVolumes({ samples, storage }: ClusterConfig): Generator<RuleProblem> {

@@ -1,4 +1,4 @@
-import { error, hostsOf, nodeCount, plural, thereAre, warning, type RuleProblem } from "./rules";
+import { error, nodeCount, type RuleProblem } from "./rules";
 import type { ClusterConfig } from "./schema";
 import { classesOn } from "./storageClasses";
 
@@ -29,22 +29,4 @@ export function* fitsVolume(
   const fewer = Math.max(1, Math.floor((days * volumeGiB) / neededGiB));
   const cure = `write ${section}.volumeGiB: ${neededGiB} or more, or ${fewer} days${otherCure}`;
   yield error(`${section}.retentionDays`, days, message, cure);
-}
-
-/** Warns of fewer workers than replicas that each need a worker of their own, for example while a worker is replaced. */
-export function* enoughWorkers(
-  config: ClusterConfig,
-  section: Section,
-  replicas: Readonly<Record<string, number>>,
-): Generator<RuleProblem> {
-  const workers = hostsOf(config, "worker").length;
-  const tooMany = Object.entries(replicas).filter(([, count]) => count > workers);
-  if (tooMany.length === 0) return;
-  const pods = tooMany.map(([noun, count]) => `${count} ${noun}`).join(" and ");
-  const message =
-    `runs ${pods}, each on a worker of its own, and ${thereAre(workers, "worker")}: ` +
-    "the rest stays Pending, and an `up` that changes them fails";
-  const missing = Math.max(...tooMany.map(([, count]) => count)) - workers;
-  const cure = `add ${plural(missing, "worker")}, or set ${section}.enabled: false`;
-  yield warning(`${section}.enabled`, true, message, cure);
 }

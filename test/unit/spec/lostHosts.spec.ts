@@ -39,11 +39,17 @@ describe("a host with `lost: true`", () => {
   it("may be one of the three workers that the samples need", () => {
     const config = { ...withLost("worker-3"), samples: { webApp: true, mysql: { enabled: true } } };
     config.hosts.pop();
-    const paths = parseCluster(config, { builtWith: {} }).warnings.map(({ path }) => path);
+    const warnings = parseCluster(config, { builtWith: {} }).warnings.filter(({ path }) =>
+      path.startsWith("samples"),
+    );
     deepEqual(
-      paths.filter((path) => path.startsWith("samples")),
+      warnings.map(({ path }) => path),
       ["samples.webApp", "samples.mysql.enabled"],
     );
+    for (const { path, message, cure } of warnings) {
+      match(message, /runs 3 replicas, each on a worker of its own, and there are 2 workers/);
+      deepEqual(cure, `add 1 worker, or set ${path}: false`);
+    }
   });
 
   it("is refused in a cluster that is not built yet", () => {
