@@ -1,5 +1,6 @@
 import { strict as assert } from "node:assert";
 import * as hosts from "../../../lab/hosts/hosts";
+import { SAMPLE } from "../../../lab/probes/sample";
 import { inSample, withClientsDuringFaults } from "./clients";
 import { disturbedUp } from "./killedUp";
 import { random } from "./killPoints";
@@ -33,7 +34,7 @@ export async function disturbAndFinish(change: Change): Promise<number> {
     await up();
   });
   assert(count > 0, "the change had ended before it could be disturbed");
-  await inSample("get", "deployment/web-app", ...pods.split("\n").filter(Boolean));
+  await inSample("get", `deployment/${SAMPLE}`, ...pods.split("\n").filter(Boolean));
   return count;
 }
 

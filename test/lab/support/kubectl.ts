@@ -52,6 +52,13 @@ function runKubectl(args: string[], input?: string | Buffer): Promise<string> {
   return kubectlIn(lab, args, input);
 }
 
+/** Names of all nodes, or of those that match a label selector. */
+export async function nodeNames(selector = ""): Promise<string[]> {
+  return (
+    await kubectl("get", "nodes", `--selector=${selector}`, "-o", "jsonpath={.items[*].metadata.name}")
+  ).split(" ");
+}
+
 /** Number of nodes that are Ready. */
 export async function readyNodes(): Promise<number> {
   return (await kubectl("get", "nodes", "--no-headers")).match(/ Ready /g)?.length ?? 0;

@@ -13,14 +13,11 @@ import {
 } from "../../support/clients";
 import { TOPOLOGIES } from "../../support/cluster";
 import { deleteLines, restoreLines, setLost } from "../../support/hostLines";
-import { apply, kubectl, waitFor } from "../../support/kubectl";
+import { apply, kubectl, nodeNames, waitFor } from "../../support/kubectl";
 import { failingUp, lab, up } from "../../support/lab";
 import { preview } from "../../support/preview";
 import { eventually } from "../../support/timeouts";
 import { secondsToMessage } from "../../support/eventLog";
-
-const nodes = async () =>
-  (await kubectl("get", "nodes", "-o", "jsonpath={.items[*].metadata.name}")).split(" ");
 
 /** Makes a pod on w3 that takes two minutes to end. */
 async function startSlowPod(): Promise<void> {
@@ -84,7 +81,7 @@ for (const shape of TOPOLOGIES)
         assert.match(error.output, /the stack is currently locked/);
       };
       await withClients(() => Promise.all([up(), second()]));
-      assert(!(await nodes()).includes("w4"));
+      assert(!(await nodeNames()).includes("w4"));
     });
 
     it("takes out a worker that dies while it is drained, and names the cure", async () => {
@@ -94,7 +91,7 @@ for (const shape of TOPOLOGIES)
       await deleteLines("w3");
       const [errors] = await Promise.all([failingUpWithClients(), killWhileDrained()]);
       assert.match(errors, /w3 left the cluster, but can't be wiped.*lost: true/);
-      assert(!(await nodes()).includes("w3"));
+      assert(!(await nodeNames()).includes("w3"));
       await restoreLines("w3");
       await setLost("w3");
       await up();
@@ -107,14 +104,14 @@ for (const shape of TOPOLOGIES)
       assert((await secondsToMessage(/m1 is the first master in the config/)) < 60);
       await setLost("m1");
       await withClientsDuringFaults(up, WORKER);
-      assert.deepEqual(await nodes(), ["m2", "m3", "w1", "w2", "w4"]);
+      assert.deepEqual(await nodeNames(), ["m2", "m3", "w1", "w2", "w4"]);
     });
 
     it("takes out a dead worker without a replacement, and warns that the sample lacks one", async () => {
       await hosts.kill(lab, "w4");
       await setLost("w4");
       await withClientsDuringFaults(up, WORKER);
-      await secondsToMessage(/samples\.webApp .*needs 3 workers/);
-      assert.deepEqual(await nodes(), ["m2", "m3", "w1", "w2"]);
+      await secondsToMessage(/samples\.webApp .*runs 3 replicas/);
+      assert.deepEqual(await nodeNames(), ["m2", "m3", "w1", "w2"]);
     });
   });

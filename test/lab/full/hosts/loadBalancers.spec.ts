@@ -3,8 +3,8 @@ import * as hosts from "../../../../lab/hosts/hosts";
 import { WITH_SPARES } from "../../../../lab/labHosts";
 import { withClients, withSampleCluster } from "../../support/clients";
 import { TOPOLOGIES } from "../../support/cluster";
-import { addHost, deleteLines, restoreLines } from "../../support/hostLines";
-import { editConfig, lab, runOn, up } from "../../support/lab";
+import { addHost, deleteLines, restoreLines, setLost } from "../../support/hostLines";
+import { lab, runOn, up } from "../../support/lab";
 import { reinstall } from "../../support/reinstall";
 import { sleep } from "../../support/timeouts";
 import { vipOwners, VipObserver } from "../../support/vip";
@@ -43,9 +43,7 @@ for (const shape of TOPOLOGIES)
     it("leaves dead, by `lost: true`, while another one joins", async () => {
       await hosts.kill(lab, "lb2");
       await restoreLines("lb1");
-      await editConfig((cluster) => {
-        for (const host of cluster.hosts) if (host.name === "lb2") Object.assign(host, { lost: true });
-      });
+      await setLost("lb2");
       // Until the VIP has moved.
       await sleep(3000);
       await upWithOwners(["lb3"]);

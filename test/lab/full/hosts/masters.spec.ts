@@ -4,22 +4,12 @@ import { withClients, withClientsDuringFaults, withSampleCluster, WORKER } from 
 import { TOPOLOGIES } from "../../support/cluster";
 import { assertNoLogins, assertWiped } from "../../support/hostAssertions";
 import { addHost, deleteLines, restoreLines, setLost } from "../../support/hostLines";
-import { kubectl } from "../../support/kubectl";
+import { nodeNames } from "../../support/kubectl";
 import { lab, runOn, up } from "../../support/lab";
 import { reinstall } from "../../support/reinstall";
 import { sleep } from "../../support/timeouts";
 
-const masters = async () =>
-  (
-    await kubectl(
-      "get",
-      "nodes",
-      "-l",
-      "node-role.kubernetes.io/control-plane",
-      "-o",
-      "jsonpath={.items[*].metadata.name}",
-    )
-  ).split(" ");
+const masters = () => nodeNames("node-role.kubernetes.io/control-plane");
 
 for (const shape of TOPOLOGIES)
   describe(`a master, with ${shape.topology} etcd`, () => {
@@ -48,7 +38,7 @@ for (const shape of TOPOLOGIES)
     it("leaves dead, by `lost: true`, although it is the first of the list", async () => {
       await hosts.kill(lab, "m2");
       await setLost("m2");
-      await up();
+      await withClientsDuringFaults(up, WORKER);
       assert.deepEqual(await masters(), ["m3", "m4"]);
     });
 

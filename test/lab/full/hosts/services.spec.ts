@@ -3,13 +3,13 @@ import * as hosts from "../../../../lab/hosts/hosts";
 import { DEFAULT_SHAPE, WITH_SPARES, type Shape } from "../../../../lab/labHosts";
 import { ApiProbe, textOf } from "../../../../lab/probes/apiProbe";
 import { closeSample, openSample, sampleUrl } from "../../../../lab/probes/sample";
-import { WORKER } from "../../support/clients";
+import { inSample, WORKER } from "../../support/clients";
 import { withCluster } from "../../support/cluster";
 import { health } from "../../support/ha";
 import { addHost, deleteLines, setLost } from "../../support/hostLines";
 import { lab, progress, up } from "../../support/lab";
 import { labels, targetsUp } from "../../support/prometheus";
-import { eventually } from "../../support/timeouts";
+import { eventually, sleep } from "../../support/timeouts";
 
 /** Monitoring and the samples. Logs and backups are left out, as two processors can't run them too without slow answers of the samples. */
 const SHAPE: Shape = { ...DEFAULT_SHAPE, without: ["logs", "backup"] };
@@ -17,6 +17,16 @@ const SHAPE: Shape = { ...DEFAULT_SHAPE, without: ["logs", "backup"] };
 /** Warnings that the lab itself causes: it has no remote store for backups, and with full processors the probes of pods time out. */
 const LAB_WARNINGS =
   /^warn (backup .*|alerts firing: NodeHighCPU \(\d+\)|events again and again:( Unhealthy of [^,]+,?)+)$/;
+
+/** Runs `up` while a client calls the sample, and fails if a request does. */
+async function upWithoutLostRequests(): Promise<void> {
+  const client = await ApiProbe.start(lab, sampleUrl(WORKER));
+  const answers = await up()
+    .then(() => client.stop())
+    .finally(() => client.kill());
+  progress.say(`web-app: ${textOf(answers)}`);
+  assert.deepEqual(answers.failures, []);
+}
 
 describe("an exchange of hosts in a cluster with monitoring and samples", () => {
   withCluster(SHAPE);
@@ -26,7 +36,13 @@ describe("an exchange of hosts in a cluster with monitoring and samples", () => 
   it("takes out one of three workers when it is dead, and warns of the replicas that lack a worker", async () => {
     await hosts.kill(lab, "w3");
     await setLost("w3");
-    await up();
+    // Requests to the dead pod fail until Kubernetes has noticed the death, and kube-proxy has followed.
+    const ready = "jsonpath={.items[*].endpoints[?(@.conditions.ready==true)].nodeName}";
+    await eventually(120, async () =>
+      assert.doesNotMatch(await inSample("get", "endpointslices", "-o", ready), /w3/),
+    );
+    await sleep(5000);
+    await upWithoutLostRequests();
     const pods = (await health()).findings.find(({ check }) => check === "system-pods");
     assert.match(JSON.stringify(pods), /warn.*too few workers .*alertmanager.*web-app/);
   });
@@ -35,12 +51,7 @@ describe("an exchange of hosts in a cluster with monitoring and samples", () => 
     await addHost("e4", WITH_SPARES);
     await deleteLines("e1");
     await addHost("w4", WITH_SPARES);
-    const client = await ApiProbe.start(lab, sampleUrl(WORKER));
-    const answers = await up()
-      .then(() => client.stop())
-      .finally(() => client.kill());
-    progress.say(`web-app: ${textOf(answers)}`);
-    assert.deepEqual(answers.failures, []);
+    await upWithoutLostRequests();
     await eventually(180, async () => {
       const addresses = labels(await targetsUp(), "instance").map((instance) => instance.replace(/:.*/, ""));
       assert(addresses.includes("192.168.10.204"), "Prometheus does not know e4");

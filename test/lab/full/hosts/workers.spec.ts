@@ -2,6 +2,7 @@ import { strict as assert } from "node:assert";
 import { CHECK_IMAGE } from "../../../../components/spec/artifacts";
 import * as hosts from "../../../../lab/hosts/hosts";
 import type { Shape } from "../../../../lab/labHosts";
+import { SAMPLE } from "../../../../lab/probes/sample";
 import { engineWithPackage, upWithPackage } from "../../support/changedPackage";
 import {
   busyWorker,
@@ -12,7 +13,7 @@ import {
   withSampleCluster,
 } from "../../support/clients";
 import { TOPOLOGIES } from "../../support/cluster";
-import { apply, kubectl, waitFor } from "../../support/kubectl";
+import { apply, kubectl, nodeNames, waitFor } from "../../support/kubectl";
 import { assertNoLogins, assertWiped } from "../../support/hostAssertions";
 import { deleteLines, restoreLines, setLost } from "../../support/hostLines";
 import { killedUp } from "../../support/killedUp";
@@ -48,14 +49,11 @@ spec:
       spec: {storageClassName: local-path, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}
 `;
 
-const nodes = async () =>
-  (await kubectl("get", "nodes", "-o", "jsonpath={.items[*].metadata.name}")).split(" ");
-
 /** Sets the number of the sample's three pods that its disruption budget keeps. */
 const setBudget = (minAvailable: number) =>
-  inSample("patch", "pdb", "web-app", "-p", JSON.stringify({ spec: { minAvailable } }));
+  inSample("patch", "pdb", SAMPLE, "-p", JSON.stringify({ spec: { minAvailable } }));
 
-function livingWorker(): void {
+function livingWorker({ topology }: Shape): void {
   let worker = "";
 
   it("stays as it is while a disruption budget keeps its pods, also with --continue-on-error", async () => {
@@ -68,7 +66,7 @@ function livingWorker(): void {
       to: "DRAIN_SECONDS=15",
     };
     const refused = new RegExp(
-      `${worker} was not removed: after 15 s it still has the pods .*web-app/web-app-.*budgets.*web-app/web-app`,
+      `${worker} was not removed: after 15 s it still has the pods .*${SAMPLE}/${SAMPLE}-.*budgets.*${SAMPLE}/${SAMPLE}`,
     );
     assert.match(await failingUp(() => upWithPackage([shorter])), refused);
     const engine = await engineWithPackage([shorter]);
@@ -85,14 +83,15 @@ function livingWorker(): void {
 
   it("is drained without a lost request, leaves the cluster, and is wiped", async () => {
     await withClients(up);
-    assert(!(await nodes()).includes(worker));
+    assert(!(await nodeNames()).includes(worker));
     await assertWiped(worker);
   });
 
   it("joins again when its lines return", async () => {
     await restoreLines(worker);
-    await assertNoLogins(["m2", "m3", "lb1"], () => withClients(up));
-    assert.equal((await nodes()).length, 7);
+    const unchanged = ["m2", "m3", "lb1", ...(topology === "external" ? ["e1"] : [])];
+    await assertNoLogins(unchanged, () => withClients(up));
+    assert.equal((await nodeNames()).length, 7);
   });
 }
 
@@ -109,7 +108,7 @@ function deadWorker(shape: Shape): void {
     // The StatefulSet makes the pod again a moment after its old one was deleted.
     await eventually(60, () => waitFor(5, "--for=condition=Ready", "pod/db-0"));
     assert.notEqual(await nodeOfDatabase(), "w4");
-    assert(!(await nodes()).includes("w4"));
+    assert(!(await nodeNames()).includes("w4"));
     const onHost = steps.filter(({ name, op }) => name.includes("w4") && op !== "delete");
     assert.deepEqual(onHost, [], "commands on the dead host");
   });
@@ -119,20 +118,20 @@ function deadWorker(shape: Shape): void {
     await sleep(20_000);
     await up();
     await secondsToMessage(/w4 has `lost: true` in the config, but answers by ssh/);
-    assert(!(await nodes()).includes("w4"));
+    assert(!(await nodeNames()).includes("w4"));
   });
 
   it("joins again with its old disk when `lost: true` is deleted", async () => {
     await setLost("w4", false);
     await up();
-    assert((await nodes()).includes("w4"));
+    assert((await nodeNames()).includes("w4"));
   });
 
-  it("is missed by `up` if `lost: true` is taken back after a killed removal, and returns by the named cure", async () => {
+  it("is reported by `up` if `lost: true` is taken back after a killed removal, and returns by the named cure", async () => {
     await hosts.kill(lab, "w4");
     await setLost("w4");
     await killedUp("lab-removal-master-remove", 0);
-    assert(!(await nodes()).includes("w4"));
+    assert(!(await nodeNames()).includes("w4"));
     await hosts.start(lab, "w4");
     await setLost("w4", false);
     assert.match(await failingUp(), /w4 is in the config, but its removal has begun.*delete its lines/);
@@ -141,7 +140,7 @@ function deadWorker(shape: Shape): void {
     await assertWiped("w4");
     await restoreLines("w4");
     await up();
-    assert((await nodes()).includes("w4"));
+    assert((await nodeNames()).includes("w4"));
   });
 
   it("comes back reinstalled, under its old name and with a new host key", async () => {
@@ -159,7 +158,7 @@ function deadWorker(shape: Shape): void {
     await deleteLines("w4");
     assert.match(await failingUpWithClients(), /w4 left the cluster, but can't be wiped.*lost: true/);
     assert((await secondsToMessage(/w4 .*put its lines back.*lost: true/)) < 60);
-    assert(!(await nodes()).includes("w4"));
+    assert(!(await nodeNames()).includes("w4"));
   });
 
   it("is forgotten when its lines come back with `lost: true`, and then they may go", async () => {
@@ -168,13 +167,13 @@ function deadWorker(shape: Shape): void {
     await up();
     await deleteLines("w4");
     await up();
-    assert(!(await nodes()).includes("w4"));
+    assert(!(await nodeNames()).includes("w4"));
   });
 }
 
 for (const shape of TOPOLOGIES.map((usual) => ({ ...usual, workers: 4 })))
   describe(`with ${shape.topology} etcd,`, () => {
     withSampleCluster(shape);
-    describe("a worker whose lines are deleted", livingWorker);
+    describe("a worker whose lines are deleted", () => livingWorker(shape));
     describe("a dead worker", () => deadWorker(shape));
   });
