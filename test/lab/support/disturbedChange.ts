@@ -2,7 +2,7 @@ import { strict as assert } from "node:assert";
 import * as hosts from "../../../lab/hosts/hosts";
 import { SAMPLE } from "../../../lab/probes/sample";
 import { inSample, withClientsDuringFaults } from "./clients";
-import { disturbedUp } from "./killedUp";
+import { afterStep, disturbedUp } from "./killedUp";
 import { random } from "./killPoints";
 import { lab, progress, up } from "./lab";
 import { sleep } from "./timeouts";
@@ -17,7 +17,9 @@ interface Change {
   readonly changing: readonly string[];
   /** Hosts of which one loses its power. */
   readonly victims: readonly string[];
-  /** Longest time from the start of an `up` to its disturbance, in seconds. */
+  /** For each disturbance, the step from whose start its time counts. By default the time counts from the start of the `up`. */
+  readonly steps?: readonly [string, string, string];
+  /** Longest time until a disturbance, in seconds. */
   readonly seconds: number;
 }
 
@@ -30,7 +32,8 @@ export async function disturbAndFinish(change: Change): Promise<number> {
   const pods = await inSample("get", "pods", "--field-selector", elsewhere, "-o", "name");
   let count = 0;
   await withClientsDuringFaults(async () => {
-    for (const disturbance of DISTURBANCES) if (await disturb(change, disturbance)) count += 1;
+    for (const [i, disturbance] of DISTURBANCES.entries())
+      if (await disturb(change, disturbance, change.steps?.[i])) count += 1;
     await up();
   });
   assert(count > 0, "the change had ended before it could be disturbed");
@@ -38,13 +41,14 @@ export async function disturbAndFinish(change: Change): Promise<number> {
   return count;
 }
 
-function disturb({ seed, victims, seconds }: Change, disturbance: string): Promise<boolean> {
-  const delay = 4 + (seconds - 4) * random(`${seed}/${disturbance}`);
+function disturb({ seed, victims, seconds }: Change, disturbance: string, step?: string): Promise<boolean> {
+  const earliest = step ? 0 : 4;
+  const delay = earliest + (seconds - earliest) * random(`${seed}/${disturbance}`);
   const victim = victims[Math.floor(victims.length * random(`${seed}/${disturbance}/host`))] ?? "";
   return disturbedUp(
-    () => sleep(delay * 1000),
+    (started) => (step ? afterStep(started, step, delay) : sleep(delay * 1000)),
     async ({ child }) => {
-      progress.say(`after ${delay.toFixed(1)} s: ${disturbance}`);
+      progress.say(`${delay.toFixed(1)} s after the start of ${step ?? "up"}: ${disturbance}`);
       if (disturbance.includes("SIGKILL")) child.kill("SIGKILL");
       if (disturbance.includes("power")) {
         progress.say(`${victim} loses its power`);

@@ -9,11 +9,8 @@ import { sleep } from "./timeouts";
 
 /** Starts an `up` and kills it: after `when` seconds, or `after` seconds after the start of the step with the name `when`. */
 export async function killedUp(when: number | string, after = 1.5): Promise<void> {
-  const wait = async ({ child, events }: StartedUp) => {
-    if (typeof when === "number") return sleep(when * 1000);
-    while (child.exitCode === null && !(await hasBegun(events, when))) await sleep(200);
-    return sleep(after * 1000);
-  };
+  const wait = (started: StartedUp) =>
+    typeof when === "number" ? sleep(when * 1000) : afterStep(started, when, after);
   const killed = await disturbedUp(wait, ({ child }) => child.kill("SIGKILL"));
   assert(killed, "pulumi ended before it could be killed");
   progress.say(`up killed: ${when}`);
@@ -24,6 +21,12 @@ interface StartedUp {
   readonly child: ChildProcess;
   /** Path of its event log. */
   readonly events: string;
+}
+
+/** Waits until a step has begun or the `up` has ended, and then some seconds more. */
+export async function afterStep({ child, events }: StartedUp, step: string, seconds: number): Promise<void> {
+  while (child.exitCode === null && !(await hasBegun(events, step))) await sleep(200);
+  await sleep(seconds * 1000);
 }
 
 /** Starts an `up`, waits, and disturbs it. Resolves when the `up` has ended, however it did; false if it ended before the disturbance. */

@@ -1,10 +1,11 @@
+import { strict as assert } from "node:assert";
 import { hostsOf, WITH_SPARES } from "../../../../lab/labHosts";
 import { withSampleCluster } from "../../support/clients";
 import { EXTERNAL, STACKED } from "../../support/cluster";
 import { disturbAndFinish } from "../../support/disturbedChange";
 import { assertHosts, assertWiped } from "../../support/hostAssertions";
 import { addHost, deleteLines, restoreLines } from "../../support/hostLines";
-import { SEED } from "../../support/killPoints";
+import { random, SEED } from "../../support/killPoints";
 import { progress } from "../../support/lab";
 
 /** Exchanges for each of two topologies, each disturbed three times: 30 disturbances. HA_LAB_EXCHANGES sets another number. */
@@ -29,6 +30,23 @@ const TOPOLOGIES = [
     ],
   },
 ] as const;
+
+/** By the first letter of a host's name: the prefix of its steps, and the seconds that its join takes even on a fast machine. */
+const ROLES: Record<string, { prefix: string; seconds: number }> = {
+  e: { prefix: "lab-etcd", seconds: 10 },
+  m: { prefix: "lab-master", seconds: 30 },
+  w: { prefix: "lab-worker", seconds: 20 },
+  l: { prefix: "lab-lb", seconds: 2 },
+};
+
+/** Spreads the disturbances over the join and the removal, however fast the machine is. */
+function timing(joins: string, seed: string) {
+  const role = ROLES[joins.charAt(0)];
+  assert(role, `${joins} has no known role`);
+  const join = `${role.prefix}-${joins}-stage`;
+  const removal = "lab-removal-master-remove";
+  return { steps: [join, random(seed) < 0.5 ? join : removal, removal] as const, seconds: role.seconds };
+}
 
 for (const { shape, pairs } of TOPOLOGIES)
   describe(`an exchange of hosts with ${shape.topology} etcd, disturbed at random times (HA_LAB_SEED=${SEED})`, () => {
@@ -55,7 +73,7 @@ for (const { shape, pairs } of TOPOLOGIES)
         await restoreLines(joins);
         const changing = [leaves, joins];
         const seed = `${SEED}/${shape.topology}/${i}`;
-        total += await disturbAndFinish({ seed, changing, victims: changing, seconds: 50 });
+        total += await disturbAndFinish({ seed, changing, victims: changing, ...timing(joins, seed) });
         await assertHosts(inConfig);
         await assertWiped(leaves);
       });
