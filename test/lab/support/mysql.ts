@@ -1,4 +1,13 @@
 import { execInClient } from "./client";
+import { editConfig } from "./lab";
+
+/** Names another primary of the sample mysql in the config; the next `up` promotes it. */
+export async function setPrimary(primary: string): Promise<void> {
+  await editConfig((cluster) => {
+    const samples = cluster["samples"] as { mysql: object };
+    samples.mysql = { ...samples.mysql, primary };
+  });
+}
 
 /** Runs an SQL statement as root in a server's own pod of the sample mysql; fails after 30 s. */
 export function onServer(server: string, statement: string): Promise<string> {

@@ -3,11 +3,13 @@ import * as hosts from "../../../../lab/hosts/hosts";
 import { DEFAULT_SHAPE, WITH_SPARES, type Shape } from "../../../../lab/labHosts";
 import { ApiProbe, textOf } from "../../../../lab/probes/apiProbe";
 import { closeSample, openSample, sampleUrl } from "../../../../lab/probes/sample";
-import { inSample, WORKER } from "../../support/clients";
+import { inSample } from "../../support/clients";
 import { withCluster } from "../../support/cluster";
 import { health } from "../../support/ha";
 import { addHost, deleteLines, setLost } from "../../support/hostLines";
+import { kubectl } from "../../support/kubectl";
 import { lab, progress, up } from "../../support/lab";
+import { setPrimary } from "../../support/mysql";
 import { labels, targetsUp } from "../../support/prometheus";
 import { eventually, sleep } from "../../support/timeouts";
 
@@ -18,9 +20,13 @@ const SHAPE: Shape = { ...DEFAULT_SHAPE, without: ["logs", "backup"] };
 const LAB_WARNINGS =
   /^warn (backup .*|alerts firing: NodeHighCPU \(\d+\)|events again and again:( Unhealthy of [^,]+,?)+)$/;
 
+/** A field of the pod that is mysql's primary in a new cluster. */
+const ofPrimary = (field: string) =>
+  kubectl("-n", "mysql", "get", "pod", "mysql-0", "-o", `jsonpath={.${field}}`);
+
 /** Runs `up` while a client calls the sample, and fails if a request does. */
 async function upWithoutLostRequests(): Promise<void> {
-  const client = await ApiProbe.start(lab, sampleUrl(WORKER));
+  const client = await ApiProbe.start(lab, sampleUrl());
   const answers = await up()
     .then(() => client.stop())
     .finally(() => client.kill());
@@ -29,17 +35,21 @@ async function upWithoutLostRequests(): Promise<void> {
 }
 
 describe("an exchange of hosts in a cluster with monitoring and samples", () => {
+  let deadAddress = "";
   withCluster(SHAPE);
   before(() => openSample(lab));
   after(() => closeSample(lab));
 
-  it("takes out one of three workers when it is dead, and warns of the replicas that lack a worker", async () => {
-    await hosts.kill(lab, "w3");
-    await setLost("w3");
+  it("takes out the dead worker of mysql's primary, and warns of the replicas that lack a worker", async () => {
+    const dead = await ofPrimary("spec.nodeName");
+    deadAddress = await ofPrimary("status.hostIP");
+    await hosts.kill(lab, dead);
+    await setLost(dead);
+    await setPrimary("mysql-1");
     // Requests to the dead pod fail until Kubernetes has noticed the death, and kube-proxy has followed.
     const ready = "jsonpath={.items[*].endpoints[?(@.conditions.ready==true)].nodeName}";
     await eventually(120, async () =>
-      assert.doesNotMatch(await inSample("get", "endpointslices", "-o", ready), /w3/),
+      assert.doesNotMatch(await inSample("get", "endpointslices", "-o", ready), new RegExp(dead)),
     );
     await sleep(5000);
     await upWithoutLostRequests();
@@ -55,7 +65,7 @@ describe("an exchange of hosts in a cluster with monitoring and samples", () => 
     await eventually(180, async () => {
       const addresses = labels(await targetsUp(), "instance").map((instance) => instance.replace(/:.*/, ""));
       assert(addresses.includes("192.168.10.204"), "Prometheus does not know e4");
-      for (const gone of ["192.168.10.201", "192.168.10.113"])
+      for (const gone of ["192.168.10.201", deadAddress])
         assert(!addresses.includes(gone), `Prometheus still asks ${gone}`);
     });
     await eventually(300, async () => {

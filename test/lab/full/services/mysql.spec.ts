@@ -1,10 +1,10 @@
 import { strict as assert } from "node:assert";
 import * as hosts from "../../../../lab/hosts/hosts";
 import { execInClient, CLIENT_CPU } from "../../support/client";
-import { onServer } from "../../support/mysql";
+import { onServer, setPrimary } from "../../support/mysql";
 import { WITH_SERVICES, withCluster } from "../../support/cluster";
 import { apply, kubectl, kubectlOnM1, createNamespace, waitFor } from "../../support/kubectl";
-import { assertUpChangesNothing, editConfig, lab, progress, up } from "../../support/lab";
+import { assertUpChangesNothing, lab, progress, up } from "../../support/lab";
 import { eventually, scaled, sleep } from "../../support/timeouts";
 
 const SERVERS = ["mysql-0", "mysql-1", "mysql-2"];
@@ -27,10 +27,7 @@ function sql(from: string, service: string, statement: string): Promise<string> 
 
 /** Promotes a server to the primary as an operator does: by the config and `up`. */
 async function promote(primary: string): Promise<void> {
-  await editConfig((cluster) => {
-    const samples = cluster["samples"] as { mysql: object };
-    samples.mysql = { ...samples.mysql, primary };
-  });
+  await setPrimary(primary);
   await up();
 }
 
