@@ -63,4 +63,6 @@ describe("ha reboot, with etcd on the masters", () => {
   withSampleCluster(STACKED);
 
   it("reboots all masters", () => reboot(["m1", "m2", "m3"], WORKER));
+
+  it("reboots a worker and both load balancers", async () => reboot([await busyWorker(), "lb1", "lb2"]));
 });
