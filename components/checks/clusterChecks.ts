@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { LIBRARY, RemoteHost, RoleScript, shellFile } from "../host";
 import { fingerprint } from "../objects/fingerprint";
 import { artifactManifest } from "../spec/artifacts";
+import { oldestMaster } from "../spec/hosts/origins";
 import { pageSamples } from "../spec/services";
 import { databaseClass } from "../spec/storageClasses";
 import type { ClusterSpec, StorageSpec } from "../spec/types";
@@ -27,7 +28,7 @@ function volumeParameters(storage: StorageSpec): { class: string; retains?: stri
 }
 
 /**
- * Checks the cluster from its first master, after the build and after changes of the topology, a version or a service. The checks have a script
+ * Checks the cluster from its oldest master, after the build and after changes of the topology, a version or a service. The checks have a script
  * of their own, so that changing them runs no other phase on that master.
  */
 export class ClusterChecks extends pulumi.ComponentResource {
@@ -37,7 +38,7 @@ export class ClusterChecks extends pulumi.ComponentResource {
   constructor(name: string, args: ClusterChecksArgs, opts?: pulumi.ComponentResourceOptions) {
     super("ha-kubernetes:index:ClusterChecks", name, {}, opts);
     const { cluster } = args;
-    const [host] = cluster.hosts.masters;
+    const host = oldestMaster(cluster);
     if (!host) throw new Error("a cluster without masters can't be checked");
     const { storage, monitoring, logs, backup, samples } = cluster;
     const { images } = artifactManifest(cluster);

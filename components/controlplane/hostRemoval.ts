@@ -4,6 +4,7 @@ import * as random from "@pulumi/random";
 import { MEMBERS_SCRIPT } from "../etcd/config";
 import { LIBRARY, RemoteHost, RoleScript, shellFile, type Resources } from "../host";
 import { fingerprint } from "../objects/fingerprint";
+import { oldestMaster } from "../spec/hosts/origins";
 import type { ClusterSpec } from "../spec/types";
 
 /** Arguments of {@link HostRemoval}. */
@@ -17,7 +18,7 @@ export interface HostRemovalArgs {
 }
 
 /**
- * Takes nodes out of the cluster that have left the config: their pods move to other nodes, and the Node objects are deleted. It runs on the first
+ * Takes nodes out of the cluster that have left the config: their pods move to other nodes, and the Node objects are deleted. It runs on the oldest
  * master. Pulumi wipes the hosts afterwards, and leaves them as they are if this fails.
  */
 export class HostRemoval extends pulumi.ComponentResource {
@@ -29,7 +30,7 @@ export class HostRemoval extends pulumi.ComponentResource {
   constructor(name: string, args: HostRemovalArgs, opts?: pulumi.ComponentResourceOptions) {
     super("ha-kubernetes:index:HostRemoval", name, {}, opts);
     const { hosts, lostHosts, topology } = args.cluster;
-    const [host] = hosts.masters;
+    const host = oldestMaster(args.cluster);
     if (!host) throw new Error("a cluster without masters can't remove hosts");
     const own = ["drain", "volumes", "leave-etcd", "remove-hosts"];
     const shell = [LIBRARY, MEMBERS_SCRIPT, ...own.map((file) => join(__dirname, `scripts/${file}.sh`))];

@@ -1,11 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import { answersBySsh, Remote } from "../host/remote";
+import { oldestMaster } from "../spec/hosts/origins";
 import type { ClusterSpec, HostSpec } from "../spec/types";
 import { hostChange } from "./hostChange";
 import { plainKey } from "./previewHosts";
 
 /**
- * Warns of dead hosts that `pulumi up` needs, and names the cure, which Pulumi's own error does not. They are the first master, where the checks
+ * Warns of dead hosts that `pulumi up` needs, and names the cure, which Pulumi's own error does not. They are the oldest master, where the checks
  * run, and the hosts that leave, which are wiped. Warns as well of hosts that are marked as lost and live. It does nothing in previews, as CI
  * often reaches no host.
  *
@@ -29,12 +30,13 @@ export async function unreachableHosts(
   key: string | undefined,
 ): Promise<string[]> {
   const leaving = hostChange(before, cluster)?.leaving ?? [];
+  const oldest = oldestMaster(cluster);
   const needed: [host: HostSpec, problem: string, cure: string][] = [
     ...cluster.hosts.masters
-      .slice(0, 1)
+      .filter((host) => host === oldest)
       .map((host): [HostSpec, string, string] => [
         host,
-        "is the first master in the config, where `pulumi up` runs the checks",
+        "is the oldest master, where `pulumi up` runs the checks",
         "add `lost: true` to its lines",
       ]),
     ...leaving.map((host): [HostSpec, string, string] => [

@@ -97,6 +97,20 @@ describe("exchanging a host", () => {
   });
 });
 
+describe("a new master at the top of the list, in the place of a dead one", () => {
+  it("leaves the removal of hosts and the checks to a master that is built", async () => {
+    const config = written("large", ({ hosts }) => {
+      const dead = hosts.find((host) => host["role"] === "master");
+      assert(dead);
+      hosts.unshift({ ...dead, name: "new-master", ssh: { hostKey: exampleHostKey("new-master") } });
+      dead["lost"] = true;
+    });
+    const run = await buildLike("large", config);
+    for (const phase of ["removal-master-remove_lost", "removal-master-remove", "checks-master-check"])
+      assert.match(JSON.stringify(run.named(`prod-${phase}`).inputs["create"]), / host='?master-2\b/, phase);
+  });
+});
+
 /** Builds a cluster of another config with the private key of the example, which is the config of the run before. */
 function buildLike(stack: StackName, config: Written): Promise<Run> {
   const before = builtWith(example(stack));

@@ -7,6 +7,6 @@ wipe_common() {
   host_firewall_off
   systemctl daemon-reload
   rm -rf "$STATE_DIR" "$CACHE" "$LOG_DIR" "$KUBECACHEDIR"
-  # The first master also has the scripts of the cluster's checks and of the removal of hosts.
+  # The oldest master also has the scripts of the cluster's checks and of the removal of hosts.
   rm -f "$0" "$(dirname "$0")"/.ha-kubernetes-{checks,removal}.sh
 }

@@ -7,6 +7,8 @@ import type { HostSpec } from "./hosts";
 export interface Origin {
   /** Whether it joined a cluster that lived already. */
   readonly joined: boolean;
+  /** 1 more than the newest other host of its role had when it joined; absent, and counted as 0, if it began the cluster. */
+  readonly generation?: number;
   /** A number, from 0, that no other host of its role has: backups take turns by it. */
   readonly turn: number;
   /** Hosts of its role at that time, itself included. */
@@ -37,13 +39,27 @@ export function originsOf(
       );
       const taken = new Set([...old.values()].map(({ turn }) => turn));
       const free = hosts.map((_, turn) => turn).filter((turn) => !taken.has(turn));
+      // If all hosts are new, none is left that they could join: they begin a new cluster, or restore this one.
+      const joined = living && old.size > 0;
+      const generation = 1 + Math.max(...[...old.values()].map((origin) => origin.generation ?? 0));
       return hosts.map(({ name }): [string, Origin] => [
         name,
-        // If all hosts are new, none is left that they could join: they begin a new cluster, or restore this one.
-        old.get(name) ?? { joined: living && old.size > 0, turn: free.shift() ?? 0, peers },
+        old.get(name) ?? { joined, ...(joined && { generation }), turn: free.shift() ?? 0, peers },
       ]);
     }),
   );
+}
+
+/**
+ * The master that has been in the cluster longest; of several, the first in the config. It removes hosts and runs the checks, as a new master
+ * could not remove a dead host before its own join.
+ */
+export function oldestMaster(cluster: {
+  readonly hosts: { readonly masters: readonly HostSpec[] };
+  readonly origins: Origins;
+}): HostSpec | undefined {
+  const generation = ({ name }: HostSpec) => cluster.origins[name]?.generation ?? 0;
+  return [...cluster.hosts.masters].sort((a, b) => generation(a) - generation(b))[0];
 }
 
 /** The origins as text, for the next run. */

@@ -9,13 +9,13 @@ const refusing = (hosts: readonly HostSpec[]) =>
   hosts.map((host) => ({ ...host, ssh: { ...host.ssh, address: "127.0.0.1", port: 1 } }));
 
 describe("unreachableHosts", () => {
-  it("names the cure for a dead first master and for dead hosts that leave", async () => {
+  it("names the cure for the oldest master if it is dead, and for dead hosts that leave", async () => {
     const before = refusing(Object.values(parseCluster(goodConfig()).hosts).flat());
     const cluster = parseCluster(without(["master-1", "worker-3"]), { builtWith: {} });
     const hosts = { ...cluster.hosts, masters: refusing(cluster.hosts.masters) };
     const end = "otherwise start it. Then run pulumi up again";
     deepEqual(await unreachableHosts({ ...cluster, hosts }, before, undefined), [
-      "master-2 is the first master in the config, where `pulumi up` runs the checks, but it does not answer by ssh. " +
+      "master-2 is the oldest master, where `pulumi up` runs the checks, but it does not answer by ssh. " +
         `If it is dead for good, add \`lost: true\` to its lines; ${end}`,
       ...["master-1", "worker-3"].map(
         (name) =>

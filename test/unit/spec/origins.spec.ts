@@ -1,5 +1,6 @@
 import { deepEqual, equal } from "node:assert/strict";
 import { builtWith } from "../../../components/spec/changes";
+import { oldestMaster } from "../../../components/spec/hosts/origins";
 import { parseCluster } from "../../../components/spec/parse";
 import { edited, goodConfig, rawHost, without } from "./configs";
 
@@ -27,5 +28,18 @@ describe("origins of masters and hosts of etcd", () => {
       for (const host of raw.hosts) if (host.name === "etcd-1") host.ssh = rawHost("etcd", 9).ssh;
     });
     equal(parseCluster(config, { builtWith: before }).origins["etcd-1"]?.joined, true);
+  });
+
+  it("name the oldest master, wherever newer ones stand in the list", () => {
+    let [config, recorded] = [goodConfig(), before];
+    const oldest = [1, 2, 3].map((leaves) => {
+      const others = config.hosts.filter(({ name }) => name !== `master-${leaves}`);
+      config = { ...config, hosts: [rawHost("master", leaves + 3), ...others] };
+      const cluster = parseCluster(config, { builtWith: recorded });
+      recorded = builtWith(cluster, recorded);
+      return oldestMaster(cluster)?.name;
+    });
+    deepEqual(oldest, ["master-2", "master-3", "master-4"]);
+    equal(oldestMaster(first)?.name, "master-1");
   });
 });

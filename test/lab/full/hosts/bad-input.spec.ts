@@ -101,7 +101,7 @@ for (const shape of TOPOLOGIES)
       await hosts.kill(lab, "m1");
       await deleteLines("w3");
       await failingUpWithClients(WORKER);
-      assert((await secondsToMessage(/m1 is the first master in the config/)) < 60);
+      assert((await secondsToMessage(/m1 is the oldest master/)) < 60);
       await setLost("m1");
       await withClientsDuringFaults(up, WORKER);
       assert.deepEqual(await nodeNames(), ["m2", "m3", "w1", "w2", "w4"]);

@@ -36,6 +36,16 @@ async function replaceAtAddress(dead: string, joins: string, address: string): P
   await sleep(10_000);
 }
 
+/** Runs `up` under clients, and fails unless the dead master has left before the new one begins to join. */
+async function assertLeavesFirst(dead: string, joins: string): Promise<void> {
+  const { steps } = (await withClients(up, WORKER)).result;
+  const [removal, join] = ["-remove_lost", `-${joins}-apply`].map((end) =>
+    steps.find(({ name }) => name.endsWith(end)),
+  );
+  assert(removal && join && removal.to <= join.from, `${joins} joined first`);
+  assert.match(removal.parts ?? "", new RegExp(`${dead}=`));
+}
+
 for (const shape of TOPOLOGIES)
   describe(`awkward changes of masters, with ${shape.topology} etcd`, () => {
     withSampleCluster(shape);
@@ -50,12 +60,7 @@ for (const shape of TOPOLOGIES)
 
     it("removes a dead master before a new one joins at its address", async () => {
       await replaceAtAddress("m2", "m4", "192.168.10.102");
-      const { steps } = (await withClients(up, WORKER)).result;
-      const [removal, join] = ["-remove_lost", "-m4-apply"].map((end) =>
-        steps.find(({ name }) => name.endsWith(end)),
-      );
-      assert(removal && join && removal.to <= join.from, "m4 joined first");
-      assert.match(removal.parts ?? "", /m2=/);
+      await assertLeavesFirst("m2", "m4");
       await assertMasters("m1", "m3", "m4");
       // Needs the new kubelet's certificate.
       await kubectl("-n", "kube-system", "logs", "--tail=1", "kube-apiserver-m4");
@@ -65,7 +70,7 @@ for (const shape of TOPOLOGIES)
       await deleteLines("m2");
       await replaceAtAddress("m3", "m5", "192.168.10.103");
       await editConfig((cluster) => cluster.hosts.unshift(...cluster.hosts.splice(-1)));
-      await withClients(up, WORKER);
+      await assertLeavesFirst("m3", "m5");
       await assertMasters("m1", "m4", "m5");
       await kubectl("-n", "kube-system", "logs", "--tail=1", "kube-apiserver-m5");
     });
