@@ -64,12 +64,21 @@ etcd_range() {
 
 # master_init: begins a new cluster.
 master_init() {
+  # The job must not inherit the ssh session and the lock, which have to end with this script.
+  admit_when_ready 3>&- 4>&- 9>&- &
   kubeadm init --config /etc/kubernetes/ha/init.yaml --skip-token-print
   # Deletes the token that kubeadm always creates: each worker creates its own when it joins.
   own_kubectl -n kube-system delete secrets --field-selector type=bootstrap.kubernetes.io/token
   cluster_objects
   # super-admin.conf has a certificate of the group system:masters, which can't be revoked.
   rm -f /etc/kubernetes/super-admin.conf
+}
+
+# admit_when_ready: lets this host register as a node while `kubeadm init` waits for that. Restored data may be from a time at which a host of its
+# name was removed. A new cluster may refuse the request, and does not need it.
+admit_when_ready() {
+  retry 240 2 master_answers || return 0
+  own_kubectl -n ha-kubernetes delete lease "removed-${param[host]}" --ignore-not-found || true
 }
 
 # cluster_objects: the joiner's rights, and the changes of kubeadm's CoreDNS. To validate them, kubectl would read the schema of all objects, which

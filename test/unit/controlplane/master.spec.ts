@@ -34,6 +34,20 @@ describe("the first master, before it begins a cluster", () => {
     );
   };
 
+  it("lets its node register during `kubeadm init`, although restored data names it as removed", async () => {
+    host.fake("kubectl");
+    // kubeadm waits for the node, which the API refuses while the Lease exists.
+    host.fake(
+      "kubeadm",
+      "timeout 5 sh -c 'until grep -qs \"delete lease removed-h1\" /var/kubectl.calls; do sleep 0.1; done'",
+    );
+    const { status, stderr } = await host.run({
+      phase: "lease_renew() { :; }; cluster_objects() { :; }; rm() { :; }; master_init",
+      shell: ["controlplane/scripts/kubeadm.sh", "controlplane/scripts/master.sh"],
+    });
+    assert.equal(status, 0, stderr);
+  });
+
   it("accepts a master whose firewall drops etcd's port, with external etcd", async () => {
     const { status, stderr } = await check(EXTERNAL, { 6443: "refused", 2379: "silent" });
     assert.equal(status, 0, stderr);

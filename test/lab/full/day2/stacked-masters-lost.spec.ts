@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { MASTERS, STACKED, withCluster } from "../../support/cluster";
 import { configureRemoteFolder } from "../../support/remoteStore";
 import { ha } from "../../support/ha";
-import { kubectl, NODES, waitForNodes } from "../../support/kubectl";
+import { apply, kubectl, NODES, waitForNodes } from "../../support/kubectl";
 import { assertUpChangesNothing, failingUp, lab, progress, runOn, up } from "../../support/lab";
 import { eventually, scaled, sleep } from "../../support/timeouts";
 import { reinstall } from "../../support/reinstall";
@@ -13,6 +13,17 @@ import { etcdctl } from "../../support/etcd";
 
 const LOSE_DATA =
   "systemctl stop kubelet; pkill -KILL -x etcd; rm -rf /var/lib/etcd/member; systemctl start kubelet";
+
+const REMOVED_M1 = JSON.stringify({
+  apiVersion: "coordination.k8s.io/v1",
+  kind: "Lease",
+  metadata: {
+    name: "removed-m1",
+    namespace: "ha-kubernetes",
+    labels: { "ha-kubernetes.io/removed": "node" },
+  },
+  spec: { holderIdentity: "m1" },
+});
 
 describe("masters with stacked etcd that lose their data", () => {
   let check: SurvivalCheck;
@@ -56,6 +67,8 @@ describe("masters with stacked etcd that lose their data", () => {
 
   it("are rebuilt as the old cluster on new hosts, from the newest snapshot in the remote store", async function () {
     this.timeout(scaled(1500) * 1000);
+    // The snapshot is from a time at which a host with the name m1 was removed.
+    await apply(REMOVED_M1);
     const name = await runOn("m2", "ha-kubernetes-etcd-backup take");
     await reinstall(MASTERS, STACKED);
     const errors = await failingUp();
