@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { oldestMaster } from "../spec/hosts/origins";
 import type { ClusterSpec, HostSpec } from "../spec/types";
 import { readFacts } from "./clusterFacts";
 import {
@@ -26,10 +27,13 @@ export async function previewHosts(
   const change = pulumi.runtime.isDryRun() ? hostChange(before, cluster) : undefined;
   if (!change) return;
   const living = before.filter((host) => !change.lost.includes(host));
+  const oldest = oldestMaster(cluster);
   const masters = living
     .filter(({ role }) => role === "master")
     // The config may have newer ssh settings.
-    .map((host) => cluster.hosts.masters.find(({ name }) => name === host.name) ?? host);
+    .map((host) => cluster.hosts.masters.find(({ name }) => name === host.name) ?? host)
+    // `up` logs in to the oldest master anyway, so the others are asked only if that one does not answer.
+    .sort((a, b) => Number(b === oldest) - Number(a === oldest));
   const members = memberChange(cluster, change) ? memberHosts(cluster, living) : [];
   const asked = {
     members,
