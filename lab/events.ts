@@ -24,7 +24,7 @@ export interface TracedStep {
   name: string;
   type: string;
   op: string;
-  /** Milliseconds since the first event. */
+  /** Milliseconds since {@link EventFollower.zero}. */
   from: number;
   to: number;
   /** Seconds of each part of a phase, "part=seconds ...", as the host's script reports them. */
@@ -42,7 +42,8 @@ export class EventFollower {
   // Allocated once, as a new one ten times a second would cost several seconds of processor time during an `up`.
   private readonly chunk = Buffer.alloc(1 << 16);
   private file = -1;
-  private readonly zero = Date.now();
+  /** Time from which the times of the steps count, in milliseconds since 1970. */
+  readonly zero = Date.now();
   private readonly timer: NodeJS.Timeout;
 
   constructor(

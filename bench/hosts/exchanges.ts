@@ -1,7 +1,9 @@
 import { setTimeout } from "node:timers/promises";
 import type { Progress } from "../../ha/progress";
+import type { EventFollower } from "../../lab/events";
 import { addHost, deleteLines, setLost } from "../../lab/hostLines";
 import * as hosts from "../../lab/hosts/hosts";
+import { kubectlIn } from "../../lab/kubectl";
 import type { Lab } from "../../lab/lab";
 import { CORE_SHAPE, hostsOf, WITH_SPARES, withWebApp } from "../../lab/labHosts";
 import { withClients } from "../../lab/probes/clients";
@@ -36,7 +38,15 @@ export async function measureExchanges(
   await writeKubeconfig(lab, engine);
   await openSample(lab);
   const workers = hostsOf(CORE_SHAPE).filter(({ role }) => role === "worker");
-  const firstBuild = spread(workers.map(({ name }) => workerSeconds(first.steps, name))).median;
+  const untilReady = async ({ steps, zero }: EventFollower, worker: string) => {
+    const seconds = workerSeconds(steps, worker, (await readySince(lab, worker)) - zero);
+    const phases = workerSeconds(steps, worker, 0);
+    progress.say(
+      `${worker}: ${seconds.toFixed(1)} s until Ready, ${phases.toFixed(1)} s of them in its phases`,
+    );
+    return seconds;
+  };
+  const firstBuild = spread(await Promise.all(workers.map(({ name }) => untilReady(first, name)))).median;
   const inConfig = new Set(hostsOf(CORE_SHAPE).map(({ name }) => name));
   for (let run = 1; run <= runs; run++)
     for (const kind of kinds) {
@@ -48,15 +58,15 @@ export async function measureExchanges(
       else await deleteLines(lab, leaves);
       const { result, experience } = await withClients(lab, progress, async () => {
         const start = performance.now();
-        const { steps } = await pulumiUp(lab, engine, progress);
-        return { steps, seconds: (performance.now() - start) / 1000 };
+        const events = await pulumiUp(lab, engine, progress);
+        return { events, seconds: (performance.now() - start) / 1000 };
       });
-      const { steps, seconds } = result;
+      const { events, seconds } = result;
       const exchange = {
         kind,
         seconds,
         ...experience,
-        ...(kind === "worker" && { slowdown: workerSeconds(steps, joins) / firstBuild }),
+        ...(kind === "worker" && { slowdown: (await untilReady(events, joins)) / firstBuild }),
       };
       progress.say(lineOf(exchange));
       onResult(exchange);
@@ -69,6 +79,12 @@ export async function measureExchanges(
       inConfig.delete(leaves);
       inConfig.add(joins);
     }
+}
+
+/** When a node last became Ready, in milliseconds since 1970; the API has whole seconds. */
+async function readySince(lab: Lab, node: string): Promise<number> {
+  const time = 'jsonpath={.status.conditions[?(@.type=="Ready")].lastTransitionTime}';
+  return Date.parse((await kubectlIn(lab, ["get", "node", node, "-o", time])).trim());
 }
 
 /** Cuts a host's power, and writes `lost: true` into its lines. */

@@ -17,18 +17,23 @@ export interface Exchange extends Experience {
   readonly kind: Kind;
   /** Seconds of the `up`. */
   readonly seconds: number;
-  /** Time of the new worker's phases, as a multiple of the same phases in the first build; only for workers. */
+  /** Time of the new worker until it was Ready, as a multiple of a worker's time in the first build; only for workers. */
   readonly slowdown?: number;
 }
 
-/** Seconds that a worker's phases took, without the time in which the worker waited for other hosts. */
-export function workerSeconds(steps: readonly TracedStep[], worker: string): number {
+/**
+ * Seconds from a worker's first step until its node was Ready, without the time in which its phases waited for other hosts.
+ *
+ * @param ready when the node became Ready, in milliseconds as in the steps
+ */
+export function workerSeconds(steps: readonly TracedStep[], worker: string, ready: number): number {
   const names = ["stage", "apply"].map((phase) => `lab-worker-${worker}-${phase}`);
   const phases = steps.filter(({ name, op }) => names.includes(name) && op !== "delete");
   if (phases.length !== 2) throw new Error(`${worker} had ${phases.length} phases instead of 2`);
   // A worker waits for its turn in the step "turn" (components/workers/scripts/worker.sh).
   const waits = phases.map(({ parts = "" }) => Number(/\bturn=([\d.]+)/.exec(parts)?.[1] ?? 0));
-  return secondsOf(phases) - waits.reduce((sum, wait) => sum + wait, 0);
+  const afterJoin = Math.max(0, ready - Math.max(...phases.map(({ to }) => to))) / 1000;
+  return secondsOf(phases) + afterJoin - waits.reduce((sum, wait) => sum + wait, 0);
 }
 
 /** The durations of an exchange as a line of text. */
@@ -37,7 +42,7 @@ export function lineOf({ kind, seconds, slowdown }: Exchange): string {
     `${KINDS[kind]}: \`up\` ${seconds.toFixed(0)} s`,
     ...(slowdown === undefined
       ? []
-      : [`the worker's phases took ${slowdown.toFixed(2)} x the first build's`]),
+      : [`until Ready the worker took ${slowdown.toFixed(2)} x the time of one in the first build`]),
   ].join("; ");
 }
 
@@ -80,7 +85,7 @@ const FIGURES: readonly Figure[] = [
     goal: none,
   },
   {
-    title: "phases of the new worker : first build",
+    title: "new worker until Ready : first build",
     value: ({ slowdown }) => slowdown,
     text: (value) => `${value.toFixed(2)} x`,
     goal: ["at most 1.5 x", (worst) => worst <= 1.5],

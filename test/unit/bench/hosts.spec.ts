@@ -11,7 +11,7 @@ const step = (name: string, from: number, to: number, parts = "", op = "create")
   parts,
 });
 
-describe("the time of a new worker's phases", () => {
+describe("the time of a new worker until it is Ready", () => {
   it("leaves out pauses, other hosts, removed hosts and the wait for a turn", () => {
     const steps = [
       step("lab-worker-w4-stage", 1000, 11_000, "preflight=1.0 images=8.5"),
@@ -19,12 +19,13 @@ describe("the time of a new worker's phases", () => {
       step("lab-worker-w3-stage", 0, 50_000),
       step("lab-worker-w4-stage", 0, 50_000, "", "delete"),
     ];
-    assert.equal(workerSeconds(steps, "w4"), 16.5);
+    assert.equal(workerSeconds(steps, "w4", 38_000), 24.5);
+    assert.equal(workerSeconds(steps, "w4", 29_000), 16.5);
   });
 
   it("is unknown if a phase did not run", () => {
     assert.throws(
-      () => workerSeconds([step("lab-worker-w4-stage", 0, 1)], "w4"),
+      () => workerSeconds([step("lab-worker-w4-stage", 0, 1)], "w4", 1),
       /w4 had 1 phases instead of 2/,
     );
   });
@@ -56,11 +57,11 @@ describe("the report of exchanges of hosts", () => {
     assert.match(report, /^\| etcd member \| 3 \| lost writes \| 0 \| 0 \| met: none \|$/m);
   });
 
-  it("has the time of a new worker's phases only for workers", () => {
+  it("has the time until Ready only for workers", () => {
     const report = exchangeReport([exchange(0.2, 0), exchange(0.2, 0, { kind: "worker", slowdown: 1.5 })]);
     const rows = report.split("\n").filter((line) => line.includes("first build"));
     assert.deepEqual(rows, [
-      "| worker | 1 | phases of the new worker : first build | 1.50 x | 1.50 x | met: at most 1.5 x |",
+      "| worker | 1 | new worker until Ready : first build | 1.50 x | 1.50 x | met: at most 1.5 x |",
     ]);
   });
 });
