@@ -1,5 +1,6 @@
 import { strict as assert } from "node:assert";
 import * as hosts from "../../../../lab/hosts/hosts";
+import { assertApiServersStartedInTurn, uptime } from "../../support/apiServers";
 import { failingUpWithClients, withClients, withSampleCluster } from "../../support/clients";
 import { EXTERNAL, MASTERS } from "../../support/cluster";
 import { etcdctl } from "../../support/etcd";
@@ -34,6 +35,12 @@ const letE1Lead = async () => {
   for (const member of ["e2", "e3"]) await etcdctl(member, `move-leader ${id} || true`);
 };
 
+/** How often a leader has asked one of the members that stay to take over. */
+async function handOvers(): Promise<number> {
+  const count = "journalctl -u etcd | grep -c 'received MsgTimeoutNow' || true";
+  return Number(await runOn("e2", count)) + Number(await runOn("e3", count));
+}
+
 /** Hosts that an exchange of a member does not concern. */
 const OTHERS = ["e2", "e3", "w1", "w2"];
 
@@ -44,7 +51,10 @@ describe("a host of external etcd", () => {
     await letE1Lead();
     await addHost("e4", { ...EXTERNAL, etcd: 4 });
     await deleteLines("e1");
+    const [since, handOversBefore] = [await uptime(), await handOvers()];
     await assertNoLogins(OTHERS, () => withClients(up));
+    await assertApiServersStartedInTurn(since);
+    assert.equal(await handOvers(), handOversBefore + 1, "e1 did not hand on the lead");
     assert.deepEqual(await members("e2"), ["e2", "e3", "e4"]);
     await assertWiped("e1");
     const servers = ["202", "203", "204"].map((last) => `https://192.168.10.${last}:2379`).join(",");
@@ -85,6 +95,7 @@ describe("a host of external etcd", () => {
     await hosts.kill(lab, "e4");
     await deleteLines("e4");
     assert.match(await failingUpWithClients(), /e4 left the cluster, but can't be wiped.*lost: true/);
+    assert((await secondsToMessage(/e4 .*put its lines back.*lost: true/)) < 60);
     assert.deepEqual(await members("e1"), ["e1", "e3"]);
   });
 
@@ -110,5 +121,12 @@ describe("a host of external etcd", () => {
     await assert.rejects(wipe, /was not wiped, as its member still votes in etcd/);
     await others("start");
     await eventually(60, () => etcdctl("e1", "endpoint health --cluster"));
+  });
+
+  it("is deleted without a replacement", async () => {
+    await deleteLines("e3");
+    await withClients(up);
+    assert(!(await members("e4")).includes("e3"));
+    await assertWiped("e3");
   });
 });

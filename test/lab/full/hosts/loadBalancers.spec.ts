@@ -1,8 +1,9 @@
 import { strict as assert } from "node:assert";
 import * as hosts from "../../../../lab/hosts/hosts";
 import { WITH_SPARES } from "../../../../lab/labHosts";
-import { withClients, withSampleCluster } from "../../support/clients";
+import { failingUpWithClients, withClients, withSampleCluster } from "../../support/clients";
 import { TOPOLOGIES } from "../../support/cluster";
+import { secondsToMessage } from "../../support/eventLog";
 import { addHost, deleteLines, restoreLines, setLost } from "../../support/hostLines";
 import { lab, runOn, up } from "../../support/lab";
 import { reinstall } from "../../support/reinstall";
@@ -62,5 +63,25 @@ for (const shape of TOPOLOGIES)
     it("comes back reinstalled, with a new host key, and takes the VIP again", async () => {
       await reinstall(["lb3"], WITH_SPARES);
       await upWithOwners(["lb1", "lb3"], RETURN_SECONDS);
+    });
+
+    it("is deleted without a replacement, and added again", async () => {
+      await deleteLines("lb1");
+      await upWithOwners(["lb3"]);
+      assert.equal(await configOf("lb1"), "");
+      await restoreLines("lb1");
+      await upWithOwners(["lb3"]);
+      assert.match(await configOf("lb1"), /192\.168\.10\.13\b/);
+    });
+
+    it("whose lines are deleted although it is dead is named within a minute, and wiped when it returns", async () => {
+      await hosts.kill(lab, "lb1");
+      await deleteLines("lb1");
+      await failingUpWithClients();
+      assert((await secondsToMessage(/lb1 .*put its lines back.*lost: true/)) < 60);
+      assert.doesNotMatch(await configOf("lb3"), /192\.168\.10\.11\b/);
+      await hosts.start(lab, "lb1");
+      await upWithOwners(["lb3"]);
+      assert.equal(await configOf("lb1"), "");
     });
   });

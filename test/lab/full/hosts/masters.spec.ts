@@ -9,7 +9,15 @@ import { lab, runOn, up } from "../../support/lab";
 import { reinstall } from "../../support/reinstall";
 import { sleep } from "../../support/timeouts";
 
-const masters = () => nodeNames("node-role.kubernetes.io/control-plane");
+/** Prints the API servers that the running HAProxy knows. */
+const BACKENDS =
+  "echo 'show servers state apiservers' | socat - /run/ha-kubernetes/haproxy.sock | awk '$2 == \"apiservers\" { print $4 }' | sort | xargs";
+
+/** Fails unless these masters are the nodes of the control plane, and the backends of both load balancers. */
+async function assertMasters(...names: string[]): Promise<void> {
+  assert.deepEqual(await nodeNames("node-role.kubernetes.io/control-plane"), names);
+  for (const host of ["lb1", "lb2"]) assert.equal(await runOn(host, BACKENDS), names.join(" "), host);
+}
 
 for (const shape of TOPOLOGIES)
   describe(`a master, with ${shape.topology} etcd`, () => {
@@ -19,19 +27,14 @@ for (const shape of TOPOLOGIES)
       await addHost("m4", { ...shape, masters: 4 });
       await deleteLines("m1");
       await assertNoLogins(["m3", "w1", "w2"], () => withClients(up, WORKER));
-      assert.deepEqual(await masters(), ["m2", "m3", "m4"]);
+      await assertMasters("m2", "m3", "m4");
       await assertWiped("m1");
-      const servers = await runOn(
-        "lb1",
-        "sed -n 's/^ *server \\([^ ]*\\) .*/\\1/p' /etc/haproxy/ha-kubernetes.cfg | xargs",
-      );
-      assert.equal(servers.trim(), "m2 m3 m4");
     });
 
     it("comes back reinstalled, with its new host key", async () => {
       await reinstall(["m4"], { ...shape, masters: 4 });
       await withClientsDuringFaults(up, WORKER);
-      assert.deepEqual(await masters(), ["m2", "m3", "m4"]);
+      await assertMasters("m2", "m3", "m4");
       await runOn("m4", "ls /etc/kubernetes/manifests/kube-apiserver.yaml");
     });
 
@@ -39,16 +42,22 @@ for (const shape of TOPOLOGIES)
       await hosts.kill(lab, "m2");
       await setLost("m2");
       await withClientsDuringFaults(up, WORKER);
-      assert.deepEqual(await masters(), ["m3", "m4"]);
+      await assertMasters("m3", "m4");
     });
 
-    it("comes back, wiped or with its old disk, and another one leaves", async () => {
+    it("is added again, wiped or with its old disk", async () => {
       await restoreLines("m1");
       await hosts.start(lab, "m2");
       await setLost("m2", false);
+      await withClients(up, WORKER);
+      await assertMasters("m1", "m2", "m3", "m4");
+    });
+
+    it("is deleted without a replacement", async () => {
       await deleteLines("m4");
       await withClients(up, WORKER);
-      assert.deepEqual(await masters(), ["m1", "m2", "m3"]);
+      await assertMasters("m1", "m2", "m3");
+      await assertWiped("m4");
     });
 
     it("leaves dead, by `lost: true`, while another one takes its place", async () => {
@@ -58,6 +67,6 @@ for (const shape of TOPOLOGIES)
       // Until the load balancers have left out the dead one.
       await sleep(10_000);
       await withClients(up, WORKER);
-      assert.deepEqual(await masters(), ["m2", "m3", "m4"]);
+      await assertMasters("m2", "m3", "m4");
     });
   });
