@@ -103,15 +103,16 @@ async function answering(masters: readonly Remote[]): Promise<Remote> {
 }
 
 /**
- * Reboots a host after its pods have moved, and waits until it does its work again. A load balancer needs no preparation: at a shutdown
- * Keepalived ends first, which moves the VIP while HAProxy still runs.
+ * Reboots a host after its pods have moved, and waits until it does its work again. A master first ends its API server, and a load
+ * balancer hands on the VIP.
  */
 async function restart(remote: Remote, hosts: Hosts, progress: Progress): Promise<void> {
   const { name, role } = remote.host;
   await progress.stage(`${name} rebooted`, async () => {
     const before = await retry(ANSWER_SECONDS, () => startOf(remote));
     try {
-      await (role === "master" ? runPhase(remote, "reboot") : remote.run("systemctl reboot"));
+      const hasPhase = role === "master" || role === "loadbalancer";
+      await (hasPhase ? runPhase(remote, "reboot") : remote.run("systemctl reboot"));
     } catch (error) {
       // The reboot may cut the connection before the command has ended.
       if (!(error instanceof RemoteError) || error.code !== undefined) throw error;

@@ -138,7 +138,7 @@ function pairScript(name: string, cluster: ClusterSpec, parent: pulumi.Resource)
         "live.sh": shellFile(join(scripts, "live.sh")),
         "notify.sh": shellFile(join(scripts, "notify.sh")),
       },
-      shell: ["loadbalancer.sh", "haproxy.sh", "ready.sh"].map((file) => join(scripts, file)),
+      shell: ["loadbalancer.sh", "haproxy.sh", "reboot.sh"].map((file) => join(scripts, file)),
     },
     parent,
   );

@@ -105,6 +105,8 @@ describe("every role's script", () => {
     assert.deepEqual(lacking(await script("etcd"), PHASES.member), []);
     for (const role of ["master", "worker", "loadbalancer"] as const)
       assert.deepEqual(lacking(await script(role), PHASES.nodeOrBalancer), []);
+    for (const role of ["master", "loadbalancer"] as const)
+      assert.deepEqual(lacking(await script(role), PHASES.masterOrBalancer), []);
     assert.deepEqual(lacking(await script("master", stacked), [...PHASES.master, ...PHASES.member]), []);
   });
 

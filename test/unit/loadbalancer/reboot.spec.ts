@@ -19,7 +19,7 @@ describe("phase `ready` of a load balancer", () => {
     utimesSync(host.at(STATE), time, time);
     const { stderr } = await host.run({
       phase: "boot_time() { echo $((EPOCHSECONDS - 60)); }; phase_ready",
-      shell: ["loadbalancer/scripts/ready.sh"],
+      shell: ["loadbalancer/scripts/reboot.sh"],
       variables: { LB_LIVE: "api-live" },
     });
     return stderr;
@@ -38,5 +38,25 @@ describe("phase `ready` of a load balancer", () => {
   it("fails if HAProxy finds no API server", async () => {
     host.fake("api-live", "exit 1");
     assert.match(await ready("MASTER"), /HAProxy finds no live API server/);
+  });
+});
+
+describe("reboot of a load balancer", () => {
+  let host: TestHost;
+  TestHost.each((made) => (host = made));
+
+  it("hands on the VIP first, and boots with its own priority", async () => {
+    const config = "/var/keepalived.conf";
+    host.write(config, "  priority 100\n");
+    host.fake("systemctl", `echo "$1 with$(cat ${config})" >>/var/actions`);
+    // The host has the VIP until Keepalived has read the new priority.
+    host.fake("ip", "[ -e /var/actions ] || echo 'inet 192.0.2.100/32'");
+    const { status, stderr } = await host.run({
+      phase: "phase_reboot",
+      shell: ["loadbalancer/scripts/loadbalancer.sh", "loadbalancer/scripts/reboot.sh"],
+      variables: { LB_VRRP: config, LB_VIP: "192.0.2.100" },
+    });
+    assert.equal(status, 0, stderr);
+    assert.equal(host.read("/var/actions"), "reload with  priority 1\nreboot with  priority 100\n");
   });
 });

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 set -euo pipefail
 
-# A phase for `ha reboot`.
+# Phases for `ha reboot`.
 
 # Succeeds if this load balancer has the VIP, or would take it over.
 phase_ready() {
@@ -13,4 +13,14 @@ phase_ready() {
     ! grep -qE 'state="(MASTER|BACKUP)"} 1$' "$state"; then
     die "Keepalived would not take over the VIP" "it does not run, or has just started" "on the host: journalctl -u keepalived -n 50"
   fi
+}
+
+# Reboots this load balancer after the other one has taken the VIP.
+phase_reboot() {
+  local vrrp
+  vrrp=$(cat "$LB_VRRP")
+  lb_hand_over
+  # The running Keepalived keeps the lowest priority. After the boot it has its own again.
+  printf '%s\n' "$vrrp" | put_file "$LB_VRRP" 0644
+  systemctl reboot
 }
