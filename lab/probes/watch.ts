@@ -20,7 +20,7 @@ const pem = readFileSync(identity);
 const connection = { agent: new Agent({ keepAlive: true }), rejectUnauthorized: false, cert: pem, key: pem };
 
 /**
- * Watches as the clients of Kubernetes do: after a broken or silent connection it goes on from the last event. Prints a line for each event:
+ * Watches as the clients of Kubernetes do: after a refusal, or a broken or silent connection, it goes on from the last event. Prints a line for each event:
  * type, name and time in seconds since 1970.
  */
 function watch(version: string): void {
@@ -33,6 +33,9 @@ function watch(version: string): void {
       .once("error", () => undefined)
       .setEncoding("utf8")
       .on("data", (data: string) => {
+        // A refusal has no events. An API server that has just started answers 429 until its cache is filled.
+        if (answer.statusCode !== 200)
+          return void process.stderr.write(`watch: status ${answer.statusCode}\n`);
         const lines = (received + data).split("\n");
         received = lines.pop() ?? "";
         for (const line of lines) {
