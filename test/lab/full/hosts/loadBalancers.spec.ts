@@ -83,5 +83,8 @@ for (const shape of TOPOLOGIES)
       await hosts.start(lab, "lb1");
       await upWithOwners(["lb3"]);
       assert.equal(await configOf("lb1"), "");
+      // The next spec can't exchange both load balancers at once.
+      await restoreLines("lb1");
+      await up();
     });
   });

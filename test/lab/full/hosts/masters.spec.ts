@@ -7,7 +7,7 @@ import { addHost, deleteLines, restoreLines, setLost } from "../../support/hostL
 import { nodeNames } from "../../support/kubectl";
 import { lab, runOn, up } from "../../support/lab";
 import { reinstall } from "../../support/reinstall";
-import { sleep } from "../../support/timeouts";
+import { eventually, sleep } from "../../support/timeouts";
 
 /** Prints the API servers that the running HAProxy knows. */
 const BACKENDS =
@@ -16,7 +16,9 @@ const BACKENDS =
 /** Fails unless these masters are the nodes of the control plane, and the backends of both load balancers. */
 async function assertMasters(...names: string[]): Promise<void> {
   assert.deepEqual(await nodeNames("node-role.kubernetes.io/control-plane"), names);
-  for (const host of ["lb1", "lb2"]) assert.equal(await runOn(host, BACKENDS), names.join(" "), host);
+  // HAProxy keeps a server that has left for a minute, without new connections (lb_server_leaves in haproxy.sh).
+  for (const host of ["lb1", "lb2"])
+    await eventually(60, async () => assert.equal(await runOn(host, BACKENDS), names.join(" "), host));
 }
 
 for (const shape of TOPOLOGIES)
