@@ -79,7 +79,7 @@ for (const shape of TOPOLOGIES)
       await deleteLines("lb1");
       await failingUpWithClients();
       assert((await secondsToMessage(/lb1 .*put its lines back.*lost: true/)) < 60);
-      assert.doesNotMatch(await configOf("lb3"), /192\.168\.10\.11\b/);
+      assert.deepEqual(await vipOwners(), ["lb3"]);
       await hosts.start(lab, "lb1");
       await upWithOwners(["lb3"]);
       assert.equal(await configOf("lb1"), "");
