@@ -50,13 +50,10 @@ lb_install() {
 }
 
 phase_wipe() {
-  local vrrp=""
-  vrrp=$(cat "$LB_VRRP" 2>/dev/null) || true
   step "vip" lb_hand_over
   # Keepalived first, so that the peer has the VIP before HAProxy closes its connections.
   systemctl disable --quiet --now keepalived.service 2>/dev/null || true
   if ! retry 5 0.3 lb_not_needed; then
-    printf '%s\n' "$vrrp" | put_file "$LB_VRRP" 0644
     systemctl enable --quiet --now keepalived.service
     die "this host was not wiped, as no other load balancer takes the API's address $LB_VIP" \
       "the other one is down" "repair it, or write 'lost: true' into its lines and add another one; then pulumi up again"
@@ -102,10 +99,13 @@ lb_peers() {
 # lb_hand_over: lets the other load balancer take the VIP, as every priority is higher than 1. This host keeps the VIP until then; if Keepalived
 # only stopped, requests would be lost for 0.2 s. With `nopreempt` the other one does not take the VIP, and 8 s are wasted.
 lb_hand_over() {
+  local vrrp
   [ -n "$(ip -o address show to "$LB_VIP")" ] && [ -e "$LB_VRRP" ] || return 0
+  vrrp=$(cat "$LB_VRRP")
   sed -i 's/^  priority .*/  priority 1/' "$LB_VRRP"
-  systemctl reload keepalived.service || return 0
-  retry 8 0.2 lb_handed_over || true
+  if systemctl reload keepalived.service; then retry 8 0.2 lb_handed_over || true; fi
+  # The running Keepalived keeps the lowest priority. After its next start it has its own again.
+  printf '%s\n' "$vrrp" | put_file "$LB_VRRP" 0644
 }
 
 # lb_handed_over: true if this host no longer has the VIP, or if no other load balancer serves, as in `pulumi destroy`.

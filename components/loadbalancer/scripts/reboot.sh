@@ -17,10 +17,6 @@ phase_ready() {
 
 # Reboots this load balancer after the other one has taken the VIP.
 phase_reboot() {
-  local vrrp
-  vrrp=$(cat "$LB_VRRP")
   lb_hand_over
-  # The running Keepalived keeps the lowest priority. After the boot it has its own again.
-  printf '%s\n' "$vrrp" | put_file "$LB_VRRP" 0644
   systemctl reboot
 }

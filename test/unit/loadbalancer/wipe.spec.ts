@@ -8,6 +8,7 @@ describe("wipe of a load balancer", () => {
   TestHost.each((made) => {
     host = made;
     host.fake("systemctl");
+    host.fake("ip", "echo 'inet 192.0.2.100/32'");
     host.write(CONFIG, "  priority 100\n");
   });
 
@@ -17,7 +18,6 @@ describe("wipe of a load balancer", () => {
     host.fake("timeout", `exit ${other ? 0 : 1}`);
     return host.run({
       phase: `
-        lb_hand_over() { echo "  priority 1" >"$LB_VRRP"; }
         retry() { shift 2; "$@"; }
         wipe_common() { :; }
         phase_wipe`,
@@ -40,6 +40,7 @@ describe("wipe of a load balancer", () => {
     assert.equal(status, 70, stderr);
     assert.match(stderr, /no other load balancer takes the API's address 192\.0\.2\.100/);
     assert.equal(host.read(CONFIG), "  priority 100\n");
+    assert.equal(host.calls("systemctl")[0], "reload keepalived.service");
     assert.deepEqual(stopped(), ["disable --quiet --now keepalived.service"]);
     assert.equal(host.calls("systemctl").at(-1), "enable --quiet --now keepalived.service");
   });
