@@ -33,7 +33,7 @@ function watch(version: string): void {
       .once("error", () => undefined)
       .setEncoding("utf8")
       .on("data", (data: string) => {
-        // A refusal has no events. An API server that has just started answers 429 until its cache is filled.
+        // A refusal has no events.
         if (answer.statusCode !== 200)
           return void process.stderr.write(`watch: status ${answer.statusCode}\n`);
         const lines = (received + data).split("\n");
