@@ -13,12 +13,17 @@ import { eventually, sleep } from "../../support/timeouts";
 const BACKENDS =
   "echo 'show servers state apiservers' | socat - /run/ha-kubernetes/haproxy.sock | awk '$2 == \"apiservers\" { print $4 }' | sort | xargs";
 
+/** Prints the API servers in HAProxy's config file, which count after its next start. */
+const CONFIGURED = "awk '$1 == \"server\" { print $2 }' /etc/haproxy/ha-kubernetes.cfg | sort | xargs";
+
 /** Fails unless these masters are the nodes of the control plane, and the backends of both load balancers. */
 async function assertMasters(...names: string[]): Promise<void> {
   assert.deepEqual(await nodeNames("node-role.kubernetes.io/control-plane"), names);
-  // HAProxy keeps a server that has left for a minute, without new connections (lb_server_leaves in haproxy.sh).
-  for (const host of ["lb1", "lb2"])
+  for (const host of ["lb1", "lb2"]) {
+    assert.equal(await runOn(host, CONFIGURED), names.join(" "), `config of ${host}`);
+    // HAProxy keeps a server that has left for a minute, without new connections (lb_server_leaves in haproxy.sh).
     await eventually(60, async () => assert.equal(await runOn(host, BACKENDS), names.join(" "), host));
+  }
 }
 
 for (const shape of TOPOLOGIES)
@@ -47,25 +52,33 @@ for (const shape of TOPOLOGIES)
       await assertMasters("m3", "m4");
     });
 
-    it("is added again, wiped or with its old disk", async () => {
+    it("is exchanged for two that join again, one wiped and one with its old disk", async () => {
       await restoreLines("m1");
       await hosts.start(lab, "m2");
       await setLost("m2", false);
-      await withClients(up, WORKER);
-      await assertMasters("m1", "m2", "m3", "m4");
-    });
-
-    it("is deleted without a replacement", async () => {
       await deleteLines("m4");
       await withClients(up, WORKER);
       await assertMasters("m1", "m2", "m3");
       await assertWiped("m4");
     });
 
+    it("is added while none leaves", async () => {
+      await restoreLines("m4");
+      await withClients(up, WORKER);
+      await assertMasters("m1", "m2", "m3", "m4");
+    });
+
+    it("is deleted without a replacement", async () => {
+      await deleteLines("m2");
+      await withClients(up, WORKER);
+      await assertMasters("m1", "m3", "m4");
+      await assertWiped("m2");
+    });
+
     it("leaves dead, by `lost: true`, while another one takes its place", async () => {
       await hosts.kill(lab, "m1");
       await setLost("m1");
-      await restoreLines("m4");
+      await restoreLines("m2");
       // Until the load balancers have left out the dead one.
       await sleep(10_000);
       await withClients(up, WORKER);
