@@ -123,8 +123,15 @@ describe("a host of external etcd", () => {
     await eventually(60, () => etcdctl("e1", "endpoint health --cluster"));
   });
 
-  it("is deleted without a replacement", async () => {
+  it("stays while another member is down, also in an `up` without a preview", async () => {
+    await runOn("e4", "systemctl stop etcd");
     await deleteLines("e3");
+    const errors = await failingUpWithClients().finally(() => runOn("e4", "systemctl start etcd"));
+    assert.match(errors, /e3 was not removed: without it etcd would have no quorum/);
+    assert.deepEqual(await members("e1"), ["e1", "e3", "e4"]);
+  });
+
+  it("is deleted without a replacement", async () => {
     await withClients(up);
     assert(!(await members("e4")).includes("e3"));
     await assertWiped("e3");

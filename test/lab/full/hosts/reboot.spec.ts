@@ -49,6 +49,16 @@ describe("ha reboot, with external etcd", () => {
     assert.match(output, /refused: while lb1 reboots, .* lb2: Keepalived would not take over the VIP/);
   });
 
+  it("refuses to reboot a member of etcd while another one is down", async () => {
+    const before = await started("e1");
+    await runOn("e2", "systemctl stop etcd");
+    const { code, output } = await ha("reboot", "e1");
+    await runOn("e2", "systemctl start etcd");
+    assert.equal(code, 2);
+    assert.match(output, /refused: while e1 reboots, at least 2 of the other hosts .* these do: e3;/);
+    assert.equal(await started("e1"), before);
+  });
+
   it("can be run again after it was killed", async () => {
     const run = await startHa("reboot", "w2");
     await run.says("w2 drained (");
