@@ -47,8 +47,8 @@ const CLUSTER_RULES: readonly Rule[] = [
 export interface ParseOptions {
   /**
    * Settings that the living cluster was built with, exported by an earlier run; `{}` if they are not known.
-   * Counts below the profile's range are then warnings, as a host may be on its way out or in, and a change that
-   * `up` can't carry over is a problem.
+   * Counts below the profile's range, and one master or etcd member above it, are then warnings, as a host may be on
+   * its way out or in. A change that `up` can't carry over is a problem.
    *
    * Default: the cluster is about to be created.
    */

@@ -54,6 +54,16 @@ function* inRange(
     yield onHosts("warning", seen, message, cure);
     return;
   }
+  // A replacement may join in one `up`, and the old host leave in the next.
+  if (living && count === range.max + 1 && counted !== "workers") {
+    yield onHosts(
+      "warning",
+      seen,
+      message,
+      `${change} soon: the profile allows one more only for a replacement`,
+    );
+    return;
+  }
   if (living && count === 0) {
     const cure = "put one back: all can be exchanged, but not by one pulumi up";
     yield onHosts("error", seen, "would leave nothing to run the cluster or to repair it from", cure);

@@ -237,11 +237,11 @@ describe("parseCluster", () => {
 
   it("refuses too many hosts of a living cluster as well", () => {
     const config = goodConfig();
-    config.hosts.push(rawHost("loadbalancer", 3), rawHost("master", 4));
+    config.hosts.push(rawHost("loadbalancer", 3), rawHost("master", 4), rawHost("master", 5));
     deepEqual(
       problemsOf(config, { builtWith: {} }).filter((line) => !line.startsWith("cure: ")),
       [
-        "hosts: 4 masters where profile small has 3",
+        "hosts: 5 masters where profile small has 3",
         "hosts: 3 load balancers where loadBalancer.mode haproxy has a pair of 2",
       ],
     );

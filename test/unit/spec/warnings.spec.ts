@@ -38,6 +38,24 @@ const CASES: Case[] = [
     true,
   ],
   [
+    "a master that joins a living cluster before another one leaves",
+    () => edited((config) => void config.hosts.push(rawHost("master", 4))),
+    [
+      "hosts: 4 masters where profile small has 3",
+      "cure: delete 1 master soon: the profile allows one more only for a replacement",
+    ],
+    true,
+  ],
+  [
+    "an etcd member that joins a living cluster before another one leaves",
+    () => edited((config) => void config.hosts.push(rawHost("etcd", 4))),
+    [
+      "hosts: 4 etcd members where profile small has 3",
+      "cure: delete 1 etcd member soon: the profile allows one more only for a replacement",
+    ],
+    true,
+  ],
+  [
     "missing workers of a living cluster",
     () => without(["worker-1", "worker-2", "worker-3"]),
     [

@@ -30,8 +30,21 @@ for (const shape of TOPOLOGIES)
   describe(`a master, with ${shape.topology} etcd`, () => {
     withSampleCluster(shape);
 
-    it("is exchanged, although it is the first of the list", async () => {
+    it("is added while none leaves", async () => {
       await addHost("m4", { ...shape, masters: 4 });
+      await withClients(up, WORKER);
+      await assertMasters("m1", "m2", "m3", "m4");
+    });
+
+    it("is deleted without a replacement", async () => {
+      await deleteLines("m4");
+      await withClients(up, WORKER);
+      await assertMasters("m1", "m2", "m3");
+      await assertWiped("m4");
+    });
+
+    it("is exchanged, although it is the first of the list", async () => {
+      await restoreLines("m4");
       await deleteLines("m1");
       await assertNoLogins(["m3", "w1", "w2"], () => withClients(up, WORKER));
       await assertMasters("m2", "m3", "m4");
@@ -62,23 +75,10 @@ for (const shape of TOPOLOGIES)
       await assertWiped("m4");
     });
 
-    it("is added while none leaves", async () => {
-      await restoreLines("m4");
-      await withClients(up, WORKER);
-      await assertMasters("m1", "m2", "m3", "m4");
-    });
-
-    it("is deleted without a replacement", async () => {
-      await deleteLines("m2");
-      await withClients(up, WORKER);
-      await assertMasters("m1", "m3", "m4");
-      await assertWiped("m2");
-    });
-
     it("leaves dead, by `lost: true`, while another one takes its place", async () => {
       await hosts.kill(lab, "m1");
       await setLost("m1");
-      await restoreLines("m2");
+      await restoreLines("m4");
       // Until the load balancers have left out the dead one.
       await sleep(10_000);
       await withClients(up, WORKER);
