@@ -126,7 +126,8 @@ describe("a host of external etcd", () => {
   it("stays while another member is down, also in an `up` without a preview", async () => {
     await runOn("e4", "systemctl stop etcd");
     await deleteLines("e3");
-    const errors = await failingUpWithClients().finally(() => runOn("e4", "systemctl start etcd"));
+    const errors = await failingUpWithClients();
+    await runOn("e4", "systemctl start etcd");
     assert.match(errors, /e3 was not removed: without it etcd would have no quorum/);
     assert.deepEqual(await members("e1"), ["e1", "e3", "e4"]);
   });
