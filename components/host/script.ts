@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { shellQuote } from "./quote";
+import { withoutHeader } from "./shellHeader";
 
 /** Parts of a role's script, as plain text. */
 export interface ScriptParts {
@@ -50,9 +51,4 @@ export function shellFile(path: string): string {
 /** sha256 of a text in hex, as `sha256sum` prints it. */
 export function sha256(text: string): string {
   return createHash("sha256").update(text, "utf8").digest("hex");
-}
-
-/** Removes the lines at the top of a shell file that only editors and shellcheck need. */
-function withoutHeader(text: string): string {
-  return text.replace(/^(#!.*\n|# shellcheck .*\n|set -E?euo pipefail\n|\s*\n)+/, "").trimEnd();
 }

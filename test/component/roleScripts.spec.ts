@@ -1,16 +1,19 @@
 /** The script of each role, as it is copied to the hosts. The tests in test/lab run them on hosts. */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { withoutHeader } from "../../components/host/shellHeader";
 import { parseCluster } from "../../components/spec/parse";
 import type { ClusterSpec } from "../../components/spec/types";
-import { PHASES } from "../../ha/phases";
+import { PHASES } from "../../ha/shared/phases";
 import { assertGoldenOf, lineDiff } from "../golden/golden";
 import { need } from "../unit/support/programs";
 import type { Wire } from "./support/engine";
 import { build, example, exampleRun, written } from "./support/stacks";
 import { text } from "./support/wire";
 
+const COMPONENTS = join(__dirname, "../../components");
 const ROLES = ["etcd", "master", "worker", "loadbalancer"] as const;
 type RoleName = (typeof ROLES)[number];
 
@@ -37,19 +40,31 @@ async function script(role: RoleName, from = external): Promise<string> {
   return found;
 }
 
+/** A script without the text of its shell files, which stand in `components`: the path of each takes its place. */
+function outline(script: string): string {
+  const sources = readdirSync(COMPONENTS, { recursive: true, encoding: "utf8" })
+    .filter((file) => file.endsWith(".sh"))
+    .map((file) => ({ file, body: withoutHeader(readFileSync(join(COMPONENTS, file), "utf8")) }));
+  return sources.reduce((text, { file, body }) => text.replace(body, () => `<components/${file}>`), script);
+}
+
+async function outlineOf(role: RoleName, from = external): Promise<string> {
+  return outline(await script(role, from));
+}
+
 describe("script of role", () => {
   for (const role of ROLES) {
     it(role, async function () {
-      assertGoldenOf(this, await script(role));
+      assertGoldenOf(this, await outlineOf(role));
     });
   }
 
   it("master with stacked etcd, against external", async function () {
-    assertGoldenOf(this, `${lineDiff(await script("master"), await script("master", stacked))}\n`);
+    assertGoldenOf(this, `${lineDiff(await outlineOf("master"), await outlineOf("master", stacked))}\n`);
   });
 
   it("worker with kube-router, against Calico", async function () {
-    assertGoldenOf(this, `${lineDiff(await script("worker"), await script("worker", stacked))}\n`);
+    assertGoldenOf(this, `${lineDiff(await outlineOf("worker"), await outlineOf("worker", stacked))}\n`);
   });
 
   for (const source of ["mirror", "bundle"] as const) {
@@ -63,8 +78,8 @@ describe("script of role", () => {
             : { manifestSha256: "5".repeat(64) }),
         };
       });
-      const other = await script("worker", scriptsOf(parseCluster(config)));
-      assertGoldenOf(this, `${lineDiff(await script("worker"), other)}\n`);
+      const other = await outlineOf("worker", scriptsOf(parseCluster(config)));
+      assertGoldenOf(this, `${lineDiff(await outlineOf("worker"), other)}\n`);
     });
   }
 });
