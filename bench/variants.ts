@@ -5,7 +5,7 @@ import { storedResources } from "../lab/checkpoint";
 import type { TracedStep } from "../lab/events";
 import { down, memory } from "../lab/hosts/hosts";
 import { inLabNetwork, type Lab } from "../lab/lab";
-import type { Progress } from "../ha/progress";
+import type { Progress } from "../ha/shared/progress";
 import { DEFAULT_SHAPE, PARTS } from "../lab/labHosts";
 import { operate, prepare, pulumiUp, readState, writeKubeconfig } from "../lab/up";
 import { BUNDLE_URL, renderByHand } from "./by-hand/render";

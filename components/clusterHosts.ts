@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { HaClusterArgs } from "./cluster";
+import type { HaClusterArgs } from "./clusterArgs";
 import { ControlPlane } from "./controlplane/controlPlane";
 import { HostRemoval } from "./controlplane/hostRemoval";
 import { EtcdCluster } from "./etcd/etcdCluster";

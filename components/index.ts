@@ -1,5 +1,6 @@
 /** Exports for other Pulumi programs. */
 export * from "./cluster";
+export * from "./clusterArgs";
 export * from "./access";
 export * from "./backup";
 export * from "./charts";

@@ -1,13 +1,13 @@
 #!/usr/bin/env node
 import { Command } from "commander";
-import { addAdopt } from "./adopt";
-import { addBackup } from "./backup";
-import { messageOf } from "./errors";
-import { addEtcd } from "./etcd";
-import { addHealth } from "./health";
-import { addReboot } from "./reboot";
-import { addRepair } from "./repair";
-import { addRestore } from "./restore";
+import { addAdopt } from "./adopt/adopt";
+import { addBackup } from "./backup/backup";
+import { messageOf } from "./shared/errors";
+import { addEtcd } from "./etcd/etcd";
+import { addHealth } from "./health/health";
+import { addReboot } from "./reboot/reboot";
+import { addRepair } from "./repair/repair";
+import { addRestore } from "./restore/restore";
 
 const program = new Command("ha")
   .description("Check, back up, restore and repair the Kubernetes cluster of a Pulumi stack")

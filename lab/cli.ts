@@ -1,7 +1,7 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
-import { messageOf } from "../ha/errors";
+import { messageOf } from "../ha/shared/errors";
 import { down as removeHosts } from "./hosts/hosts";
 import { haCommand } from "./hostCommands";
 import { inLabNetwork, thisLab } from "./lab";

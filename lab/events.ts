@@ -1,6 +1,6 @@
 import { existsSync, openSync, readSync } from "node:fs";
 import { StringDecoder } from "node:string_decoder";
-import type { Progress } from "../ha/progress";
+import type { Progress } from "../ha/shared/progress";
 
 /** The parts of an engine event that the lab reads (one JSON object per line; apitype.EngineEvent). */
 export interface EngineEvent {

@@ -1,6 +1,6 @@
 import { storedResources } from "./checkpoint";
 import type { Lab } from "./lab";
-import type { Progress } from "../ha/progress";
+import type { Progress } from "../ha/shared/progress";
 import { coreOf, type Shape } from "./labHosts";
 import { slowness } from "./slowness";
 import { missingPrograms } from "./tools";

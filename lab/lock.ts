@@ -4,7 +4,7 @@ import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Engine } from "./engine";
 import type { Lab } from "./lab";
-import type { Progress } from "../ha/progress";
+import type { Progress } from "../ha/shared/progress";
 
 /**
  * Milliseconds after which a half-written lock counts as a killed engine's. The engine completes a lock, and only then gives

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { DEFAULT_KUBERNETES_VERSION } from "../components/spec/versions";
 import type { Lab } from "./lab";
 import { install as installPlugins } from "../tools/offline-plugins/install";
-import type { Progress } from "../ha/progress";
+import type { Progress } from "../ha/shared/progress";
 import { run } from "./run";
 import type { Shape } from "./labHosts";
 

@@ -10,7 +10,7 @@ import { relayInterrupts } from "./interrupt";
 import type { Lab } from "./lab";
 import { clearStaleLock } from "./lock";
 import { serveObjectStore } from "./objectStore";
-import { Progress } from "../ha/progress";
+import { Progress } from "../ha/shared/progress";
 import { coreOf, DEFAULT_SHAPE, hostsOf, weightOf, type Shape } from "./labHosts";
 import { SSH_KEY, STORE_KEYS, writeKnownHosts, writeStackConfig } from "./stackConfig";
 import { fetchSources, getTools, installPackages, type Tools } from "./tools";

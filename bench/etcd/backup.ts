@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import type { Progress } from "../../ha/progress";
+import type { Progress } from "../../ha/shared/progress";
 import { ETCDCTL_ENV, MEMBERS, runOnHost } from "../../lab/hostCommands";
 import { inLabNetwork, type Lab } from "../../lab/lab";
 import { run } from "../../lab/run";

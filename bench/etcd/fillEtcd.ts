@@ -1,4 +1,4 @@
-import type { Progress } from "../../ha/progress";
+import type { Progress } from "../../ha/shared/progress";
 import { ETCDCTL_ENV, MEMBERS, runOnHost } from "../../lab/hostCommands";
 import type { Lab } from "../../lab/lab";
 import { PARTS } from "../../lab/labHosts";

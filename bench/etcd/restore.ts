@@ -1,4 +1,4 @@
-import type { Progress } from "../../ha/progress";
+import type { Progress } from "../../ha/shared/progress";
 import { haCommand, MEMBERS, runOnHost } from "../../lab/hostCommands";
 import type { Lab } from "../../lab/lab";
 import { run } from "../../lab/run";

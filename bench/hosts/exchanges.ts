@@ -1,5 +1,5 @@
 import { setTimeout } from "node:timers/promises";
-import type { Progress } from "../../ha/progress";
+import type { Progress } from "../../ha/shared/progress";
 import type { EventFollower } from "../../lab/events";
 import { addHost, deleteLines, setLost } from "../../lab/hostLines";
 import * as hosts from "../../lab/hosts/hosts";

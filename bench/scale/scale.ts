@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
-import type { Progress } from "../../ha/progress";
+import type { Progress } from "../../ha/shared/progress";
 import { storedResources, storedState } from "../../lab/checkpoint";
 import { Engine } from "../../lab/engine";
 import { runOnHost } from "../../lab/hostCommands";

@@ -1,4 +1,4 @@
-import { DRAIN_SECONDS } from "../objects/pods";
+import { PRE_STOP_SECONDS } from "../objects/pods";
 import { JOINER } from "../pki/pki";
 import { stringify } from "yaml";
 import { OWN_NAMESPACE } from "../spec/wellKnown";
@@ -194,7 +194,7 @@ export const COREDNS_PATCH = stringify({
   spec: {
     template: {
       spec: {
-        containers: [{ name: "coredns", lifecycle: { preStop: { sleep: { seconds: DRAIN_SECONDS } } } }],
+        containers: [{ name: "coredns", lifecycle: { preStop: { sleep: { seconds: PRE_STOP_SECONDS } } } }],
         topologySpreadConstraints: [
           {
             maxSkew: 1,

@@ -46,7 +46,7 @@ export function requireHostOf(matchLabels: Record<string, string>): types.input.
  * Seconds that a pod goes on serving after it was told to stop, as nodes still send it new connections. Mostly they notice within a second.
  * But with 5 s one request in 5000 had no answer where two processors had a load of 30; with 15 s all had one (lab, 2026-11-27).
  */
-export const DRAIN_SECONDS = 15;
+export const PRE_STOP_SECONDS = 15;
 
 /**
  * Timing of liveness probes: the kubelet restarts a container after a minute without an answer, and waits 5 s for each. With the defaults

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { types } from "@pulumi/kubernetes";
 import {
-  DRAIN_SECONDS,
+  PRE_STOP_SECONDS,
   LIVENESS,
   READINESS,
   requireHostOf,
@@ -112,7 +112,7 @@ export function serverPod(spec: MysqlSpec): types.input.core.v1.PodSpec {
         env,
         ports: [{ name: "mysql", containerPort: MYSQL_PORT }],
         resources: { requests: { cpu: "500m", memory: "1Gi" }, limits: { cpu: "2", memory: "4Gi" } },
-        lifecycle: { preStop: { sleep: { seconds: DRAIN_SECONDS } } },
+        lifecycle: { preStop: { sleep: { seconds: PRE_STOP_SECONDS } } },
         // Ten minutes to create the data folder, or to recover it after a crash.
         startupProbe: { ...probe("alive"), periodSeconds: 5, timeoutSeconds: 5, failureThreshold: 120 },
         livenessProbe: { ...probe("alive"), initialDelaySeconds: 30, ...LIVENESS },

@@ -1,5 +1,5 @@
 import type { types } from "@pulumi/kubernetes";
-import { DRAIN_SECONDS, LIVENESS, READINESS, RESTRICTED } from "../objects/pods";
+import { PRE_STOP_SECONDS, LIVENESS, READINESS, RESTRICTED } from "../objects/pods";
 
 /** Port of nginx in the pods: above 1024, as only root may use lower ones. */
 export const NGINX_PORT = 8080;
@@ -57,7 +57,7 @@ export function workPage(): string {
     .slice(0, 200 * 1024);
 }
 
-/** Container of nginx with probes. It goes on serving for {@link DRAIN_SECONDS} after it was told to stop, so that no request is lost. */
+/** Container of nginx with probes. It goes on serving for {@link PRE_STOP_SECONDS} after it was told to stop, so that no request is lost. */
 export function nginxContainer(image: string): types.input.core.v1.Container {
   const probe = (path: string) => ({ httpGet: { path, port: "http" } });
   return {
@@ -70,7 +70,7 @@ export function nginxContainer(image: string): types.input.core.v1.Container {
     livenessProbe: { ...probe("/healthz"), ...LIVENESS },
     readinessProbe: { ...probe("/ready"), ...READINESS, periodSeconds: 2, failureThreshold: 2 },
     // Until the nodes know that the pod is ending, they still send it new connections.
-    lifecycle: { preStop: { sleep: { seconds: DRAIN_SECONDS } } },
+    lifecycle: { preStop: { sleep: { seconds: PRE_STOP_SECONDS } } },
     securityContext: { ...RESTRICTED, runAsUser: USER },
     volumeMounts: [
       { name: "files", mountPath: "/etc/sample", readOnly: true },

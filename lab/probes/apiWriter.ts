@@ -1,7 +1,7 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parse } from "yaml";
-import { retry } from "../../ha/retry";
+import { retry } from "../../ha/shared/retry";
 import { runOnHost } from "../hostCommands";
 import { kubectlIn } from "../kubectl";
 import type { Lab } from "../lab";

@@ -1,4 +1,4 @@
-import type { Progress } from "../../ha/progress";
+import type { Progress } from "../../ha/shared/progress";
 import type { Lab } from "../lab";
 import { ApiProbe, textOf, type Answers } from "./apiProbe";
 import { ApiWriter, type Watched } from "./apiWriter";

@@ -5,7 +5,7 @@ import { FullRun } from "./fullRun";
 import { endSpecs, runSpecs } from "./specProcess";
 import { endEngine } from "../support/cluster";
 import { printFailureReport } from "./failureReport";
-import { messageOf } from "../../../ha/errors";
+import { messageOf } from "../../../ha/shared/errors";
 import { lab, progress } from "../support/lab";
 import { measureTimeoutFactor } from "../support/timeouts";
 

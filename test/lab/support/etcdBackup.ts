@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import type { Snapshot } from "../../../ha/snapshots";
+import type { Snapshot } from "../../../ha/backup/snapshots";
 import * as hosts from "../../../lab/hosts/hosts";
 import { lab, runOn } from "./lab";
 

@@ -1,5 +1,5 @@
 import { spawn, type ChildProcess } from "node:child_process";
-import type { Cause } from "../../../ha/causes";
+import type { Cause } from "../../../ha/health/causes";
 import { haCommand } from "../../../lab/hostCommands";
 import { lab } from "./lab";
 

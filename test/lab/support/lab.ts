@@ -2,7 +2,7 @@ import { strict as assert } from "node:assert";
 import type { EventFollower } from "../../../lab/events";
 import { runOnHost } from "../../../lab/hostCommands";
 import { thisLab } from "../../../lab/lab";
-import { Progress } from "../../../ha/progress";
+import { Progress } from "../../../ha/shared/progress";
 import * as stackConfig from "../../../lab/stackConfig";
 import { engineOf, OperationError, pulumiUp, writeKubeconfig } from "../../../lab/up";
 

@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { encryptionConfig } from "../../../components/controlplane/apiFiles";
-import { keysOf } from "../../../ha/adopt";
+import { keysOf } from "../../../ha/adopt/adopt";
 
 describe("keysOf", () => {
   it("reads all keys from a master's files", async () => {

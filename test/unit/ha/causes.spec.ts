@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import type { Finding, Verdict } from "../../../components/checks/findings";
-import { findCauses, withNames } from "../../../ha/causes";
+import { findCauses, withNames } from "../../../ha/health/causes";
 import { HOSTS } from "./exampleHosts";
 
 const finding = (verdict: Verdict, check: string, seen: string): Finding => ({

@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import type { Access } from "../../../components/access";
-import { parseFacts, type HostFacts } from "../../../ha/hostFacts";
-import { judgeHosts } from "../../../ha/judgeHosts";
+import { parseFacts, type HostFacts } from "../../../ha/health/hostFacts";
+import { judgeHosts } from "../../../ha/health/judgeHosts";
 import { HOSTS } from "./exampleHosts";
 
 const NOW = Date.parse("2026-12-18T04:00:00Z");

@@ -1,9 +1,9 @@
 import { strict as assert } from "node:assert";
 import type { Access } from "../../../components/access";
-import { Hosts } from "../../../ha/hosts";
-import { Progress } from "../../../ha/progress";
-import { named } from "../../../ha/reboot";
-import { rebootHost } from "../../../ha/rebootHost";
+import { Hosts } from "../../../ha/shared/hosts";
+import { Progress } from "../../../ha/shared/progress";
+import { named } from "../../../ha/reboot/reboot";
+import { rebootHost } from "../../../ha/reboot/rebootHost";
 import { RemoteError, type Remote } from "../../../components/host/remote";
 import { HOSTS } from "./exampleHosts";
 

@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
-import { readStatus, type QueriedMember } from "../../../ha/etcdMember";
-import { choose } from "../../../ha/rejoin";
+import { readStatus, type QueriedMember } from "../../../ha/etcd/etcdMember";
+import { choose } from "../../../ha/etcd/rejoin";
 import { Remote } from "../../../components/host/remote";
 import { HOSTS } from "./exampleHosts";
 

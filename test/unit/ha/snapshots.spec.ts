@@ -8,7 +8,7 @@ import {
   timeOfName,
   type MemberData,
   type Snapshot,
-} from "../../../ha/snapshots";
+} from "../../../ha/backup/snapshots";
 
 const snapshot = (time: string, member: string, where: Snapshot["where"]): Snapshot => ({
   name: `${time}-${member}`,

@@ -2,7 +2,7 @@ import { rejects } from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readConfig, readOutputs, writeSecret } from "../../../ha/stack";
+import { readConfig, readOutputs, writeSecret } from "../../../ha/shared/stack";
 
 describe("errors of the stack's outputs and config", () => {
   const path = process.env["PATH"];

@@ -1,5 +1,5 @@
 import { equal } from "node:assert/strict";
-import { snapshotTable } from "../../../ha/backup";
+import { snapshotTable } from "../../../ha/backup/backup";
 
 describe("snapshotTable", () => {
   it("shows each snapshot with its places", () => {

@@ -1,7 +1,7 @@
-import type { Hosts } from "./hosts";
-import { runPhase } from "./phases";
-import { answersBySsh, type Remote } from "../components/host/remote";
-import type { MemberData, Snapshot } from "./snapshots";
+import type { Hosts } from "../shared/hosts";
+import { runPhase } from "../shared/phases";
+import { answersBySsh, type Remote } from "../../components/host/remote";
+import type { MemberData, Snapshot } from "../backup/snapshots";
 
 /** Hosts that take part in a restore, and names of those that don't. */
 export interface ReachableHosts {

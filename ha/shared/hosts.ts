@@ -1,7 +1,7 @@
-import type { Access } from "../components/access";
+import type { Access } from "../../components/access";
 import { Progress } from "./progress";
 import { readOutputs, type StackSelection } from "./stack";
-import { Remote } from "../components/host/remote";
+import { Remote } from "../../components/host/remote";
 
 /**
  * Hosts to connect to at once: an sshd, such as the jump host's, may refuse more than 10 unauthenticated connections (MaxStartups, see

@@ -1,10 +1,10 @@
 import type { Command } from "commander";
-import { messageOf } from "./errors";
-import { withHosts, type Hosts } from "./hosts";
+import { messageOf } from "../shared/errors";
+import { withHosts, type Hosts } from "../shared/hosts";
 import { readyPeers, rebootHost } from "./rebootHost";
-import type { Progress } from "./progress";
-import type { Remote } from "../components/host/remote";
-import type { StackSelection } from "./stack";
+import type { Progress } from "../shared/progress";
+import type { Remote } from "../../components/host/remote";
+import type { StackSelection } from "../shared/stack";
 
 /** Adds `ha reboot`, which reboots hosts one after the other, without an outage. */
 export function addReboot(program: Command): void {

@@ -1,6 +1,6 @@
-import type { Hosts } from "./hosts";
-import type { Progress } from "./progress";
-import type { Remote } from "../components/host/remote";
+import type { Hosts } from "../shared/hosts";
+import type { Progress } from "../shared/progress";
+import type { Remote } from "../../components/host/remote";
 
 const KUBECTL = "kubectl --kubeconfig /etc/kubernetes/admin.conf";
 

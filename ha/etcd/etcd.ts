@@ -1,13 +1,13 @@
 import type { Command } from "commander";
 import { defragment, endNoSpace, leaderLast, type Member } from "./defragment";
-import { messageOf } from "./errors";
+import { messageOf } from "../shared/errors";
 import { statusOf, type QueriedMember, type MemberStatus } from "./etcdMember";
-import { withHosts, type Hosts } from "./hosts";
-import type { Progress } from "./progress";
+import { withHosts, type Hosts } from "../shared/hosts";
+import type { Progress } from "../shared/progress";
 import { rejoin } from "./rejoin";
-import { RemoteError, UnreachableError } from "../components/host/remote";
-import type { StackSelection } from "./stack";
-import { table } from "./table";
+import { RemoteError, UnreachableError } from "../../components/host/remote";
+import type { StackSelection } from "../shared/stack";
+import { table } from "../shared/table";
 
 interface Options extends StackSelection {
   readonly json?: true;

@@ -2,11 +2,11 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Command } from "commander";
 import { parse } from "yaml";
-import type { ClusterKeys } from "../components/pki/clusterKeys";
-import { messageOf } from "./errors";
-import { Progress } from "./progress";
-import { Remote } from "../components/host/remote";
-import { clusterOf, readConfig, writeSecret, type StackSelection } from "./stack";
+import type { ClusterKeys } from "../../components/pki/clusterKeys";
+import { messageOf } from "../shared/errors";
+import { Progress } from "../shared/progress";
+import { Remote } from "../../components/host/remote";
+import { clusterOf, readConfig, writeSecret, type StackSelection } from "../shared/stack";
 
 /** Folder of a master with the cluster's keys. */
 const FOLDER = "/etc/kubernetes";

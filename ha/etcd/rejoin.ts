@@ -1,7 +1,7 @@
-import { confirm } from "./confirm";
+import { confirm } from "../shared/confirm";
 import type { QueriedMember } from "./etcdMember";
-import { runPhase } from "./phases";
-import type { Progress } from "./progress";
+import { runPhase } from "../shared/phases";
+import type { Progress } from "../shared/progress";
 
 /**
  * Replaces the data of one member by a copy from its peers: deletes its data, removes the member from the cluster and adds it again.

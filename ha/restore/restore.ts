@@ -3,15 +3,21 @@ import { hostname, userInfo } from "node:os";
 import { PassThrough } from "node:stream";
 import type { Command } from "commander";
 import { clusterCaOf } from "./api";
-import { confirm } from "./confirm";
-import { withHosts, type Hosts } from "./hosts";
-import { runPhase } from "./phases";
-import type { Progress } from "./progress";
-import type { Remote } from "../components/host/remote";
+import { confirm } from "../shared/confirm";
+import { withHosts, type Hosts } from "../shared/hosts";
+import { runPhase } from "../shared/phases";
+import type { Progress } from "../shared/progress";
+import type { Remote } from "../../components/host/remote";
 import { reachableHosts, surveyMember, type Consent } from "./restoreHosts";
 import { complete, finish, cleanUp, prepare, replace, start } from "./restoreStages";
-import { revisionBump, interruptedRestore, lossReport, survivorOf, type MemberData } from "./snapshots";
-import { snapshotsFor, sourceOf, type Source } from "./snapshotSource";
+import {
+  revisionBump,
+  interruptedRestore,
+  lossReport,
+  survivorOf,
+  type MemberData,
+} from "../backup/snapshots";
+import { snapshotsFor, sourceOf, type Source } from "../backup/snapshotSource";
 
 interface Options extends Consent {
   readonly dryRun?: boolean;

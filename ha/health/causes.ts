@@ -1,5 +1,5 @@
-import type { Finding } from "../components/checks/findings";
-import type { HostSpec } from "../components/spec/types";
+import type { Finding } from "../../components/checks/findings";
+import type { HostSpec } from "../../components/spec/types";
 
 /** A finding with the other findings that it causes. */
 export interface Cause extends Finding {

@@ -1,10 +1,10 @@
 import type { Command } from "commander";
-import { messageOf } from "./errors";
-import { withHosts, type Hosts } from "./hosts";
-import { runPhase } from "./phases";
-import type { Progress } from "./progress";
-import type { Remote } from "../components/host/remote";
-import type { StackSelection } from "./stack";
+import { messageOf } from "../shared/errors";
+import { withHosts, type Hosts } from "../shared/hosts";
+import { runPhase } from "../shared/phases";
+import type { Progress } from "../shared/progress";
+import type { Remote } from "../../components/host/remote";
+import type { StackSelection } from "../shared/stack";
 
 const DRY_RUN = ["--dry-run", "only print what would be done"] as const;
 

@@ -1,12 +1,12 @@
 import { waitForApi } from "./api";
-import type { Hosts } from "./hosts";
-import { runPhase } from "./phases";
-import type { Progress } from "./progress";
-import type { Remote } from "../components/host/remote";
+import type { Hosts } from "../shared/hosts";
+import { runPhase } from "../shared/phases";
+import type { Progress } from "../shared/progress";
+import type { Remote } from "../../components/host/remote";
 import type { ReachableHosts } from "./restoreHosts";
 import { registerNodes } from "./registerNodes";
-import type { Interrupted } from "./snapshots";
-import { copyTo, type Source } from "./snapshotSource";
+import type { Interrupted } from "../backup/snapshots";
+import { copyTo, type Source } from "../backup/snapshotSource";
 
 /** Copies the snapshot to every member and creates the new data from it there, next to the old data. */
 export async function prepare(

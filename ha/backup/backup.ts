@@ -1,13 +1,13 @@
 import type { Command } from "commander";
-import { messageOf } from "./errors";
-import { withHosts, type Hosts } from "./hosts";
-import { runCommand } from "./phases";
-import type { Progress } from "./progress";
-import { answersBySsh, type Remote } from "../components/host/remote";
-import type { StackSelection } from "./stack";
+import { messageOf } from "../shared/errors";
+import { withHosts, type Hosts } from "../shared/hosts";
+import { runCommand } from "../shared/phases";
+import type { Progress } from "../shared/progress";
+import { answersBySsh, type Remote } from "../../components/host/remote";
+import type { StackSelection } from "../shared/stack";
 import { listSnapshots, BACKUP } from "./snapshotSource";
 import type { AvailableSnapshot } from "./snapshots";
-import { table } from "./table";
+import { table } from "../shared/table";
 
 /** Adds `ha backup`, which takes, lists and verifies snapshots of etcd. */
 export function addBackup(program: Command): void {

@@ -1,14 +1,14 @@
 import type { Command } from "commander";
-import { findingsTable, parseFindings, verdictOf, type Finding } from "../components/checks/findings";
-import { standaloneChecks } from "../components/checks/scripts";
-import { shellQuote } from "../components/host/quote";
+import { findingsTable, parseFindings, verdictOf, type Finding } from "../../components/checks/findings";
+import { standaloneChecks } from "../../components/checks/scripts";
+import { shellQuote } from "../../components/host/quote";
 import { findCauses, withNames, type Cause } from "./causes";
-import { messageOf } from "./errors";
+import { messageOf } from "../shared/errors";
 import { askHost, type HostFacts } from "./hostFacts";
-import { withHosts, type Hosts } from "./hosts";
+import { withHosts, type Hosts } from "../shared/hosts";
 import { judgeHosts } from "./judgeHosts";
-import type { Progress } from "./progress";
-import type { StackSelection } from "./stack";
+import type { Progress } from "../shared/progress";
+import type { StackSelection } from "../shared/stack";
 
 const EXIT_CODES = { ok: 0, warn: 1, fail: 2 };
 

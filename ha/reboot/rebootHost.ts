@@ -1,10 +1,10 @@
-import { messageOf } from "./errors";
-import { etcdctl, moveLead } from "./etcdMember";
-import type { Hosts } from "./hosts";
-import { runPhase } from "./phases";
-import type { Progress } from "./progress";
-import { answersBySsh, RemoteError, type Remote } from "../components/host/remote";
-import { retry } from "./retry";
+import { messageOf } from "../shared/errors";
+import { etcdctl, moveLead } from "../etcd/etcdMember";
+import type { Hosts } from "../shared/hosts";
+import { runPhase } from "../shared/phases";
+import type { Progress } from "../shared/progress";
+import { answersBySsh, RemoteError, type Remote } from "../../components/host/remote";
+import { retry } from "../shared/retry";
 
 /** Seconds to wait for the first answer by ssh, as an interrupted run may have rebooted the host a moment ago. */
 const ANSWER_SECONDS = 120;

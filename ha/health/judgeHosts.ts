@@ -1,5 +1,5 @@
-import type { Access } from "../components/access";
-import type { Finding } from "../components/checks/findings";
+import type { Access } from "../../components/access";
+import type { Finding } from "../../components/checks/findings";
 import type { HostFacts } from "./hostFacts";
 
 /** Remaining days of a certificate below which there is a warning; the same as CHECK_CERTIFICATE_DAYS in components/checks/scripts/hosts.sh. */

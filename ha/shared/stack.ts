@@ -1,8 +1,8 @@
 import { spawn } from "node:child_process";
 import { text } from "node:stream/consumers";
-import type { Access } from "../components/access";
-import { parseCluster } from "../components/spec/parse";
-import type { ClusterSpec, HostSpec } from "../components/spec/types";
+import type { Access } from "../../components/access";
+import { parseCluster } from "../../components/spec/parse";
+import type { ClusterSpec, HostSpec } from "../../components/spec/types";
 
 /** The outputs of a stack that the commands use. */
 export interface Outputs {

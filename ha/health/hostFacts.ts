@@ -1,9 +1,9 @@
 import { join } from "node:path";
-import { CHECK_SCRIPTS } from "../components/checks/scripts";
-import { shellFile } from "../components/host/script";
-import type { HostSpec } from "../components/spec/types";
-import { messageOf } from "./errors";
-import type { Remote } from "../components/host/remote";
+import { CHECK_SCRIPTS } from "../../components/checks/scripts";
+import { shellFile } from "../../components/host/script";
+import type { HostSpec } from "../../components/spec/types";
+import { messageOf } from "../shared/errors";
+import type { Remote } from "../../components/host/remote";
 
 /** State of one host. */
 export interface HostFacts {

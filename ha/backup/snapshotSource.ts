@@ -2,9 +2,9 @@ import { createReadStream, existsSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { PassThrough, pipeline, type Readable } from "node:stream";
 import { createGzip } from "node:zlib";
-import { shellQuote } from "../components/host/quote";
-import { runPhase } from "./phases";
-import type { Remote } from "../components/host/remote";
+import { shellQuote } from "../../components/host/quote";
+import { runPhase } from "../shared/phases";
+import type { Remote } from "../../components/host/remote";
 import {
   availableSnapshots,
   timeOfName,

@@ -1,6 +1,6 @@
 import type { Readable, Writable } from "node:stream";
-import { shellQuote } from "../components/host/quote";
-import { RemoteError, type Remote, type RunOptions } from "../components/host/remote";
+import { shellQuote } from "../../components/host/quote";
+import { RemoteError, type Remote, type RunOptions } from "../../components/host/remote";
 
 /** Exit code of a script that has printed the reason of its failure as a sentence for the operator. */
 const REASON_PRINTED = 70;

@@ -1,5 +1,5 @@
-import type { Progress } from "./progress";
-import type { Remote } from "../components/host/remote";
+import type { Progress } from "../shared/progress";
+import type { Remote } from "../../components/host/remote";
 
 const MIB = 2 ** 20;
 
