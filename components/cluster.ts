@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as kubernetes from "@pulumi/kubernetes";
 import { requireCharts } from "./charts";
 import { ClusterChecks } from "./checks/clusterChecks";
+import { NetworkCheck } from "./checks/networkCheck";
 import type { HaClusterArgs } from "./clusterArgs";
 import { clusterHosts } from "./clusterHosts";
 import { clusterServices } from "./clusterServices";
@@ -53,19 +54,26 @@ export class HaCluster extends pulumi.ComponentResource {
       { cluster, calicoChart },
       { ...child, provider: this.provider },
     );
+    // The oldest master of a new cluster is the first one, and the others may still be joining.
+    const masters = cluster.living ? controlPlane.ready : controlPlane.api;
+    const networkCheck = new NetworkCheck(
+      `${name}-network-check`,
+      { cluster, privateKey, after: [network, ...masters, ...workers.ready] },
+      child,
+    );
     // `destroy` wipes the hosts, so it need not delete each object through the API before.
     const inCluster = { ...child, provider: this.provider, deletedWith: this.provider };
     const scrapeTargets = [etcd, loadBalancers, network].flatMap((part) => part.scrapeTargets);
     const services = clusterServices(
       name,
-      { cluster, secrets, cephChart, nfsChart, scrapeTargets, after: [network, ...workers.ready] },
+      { cluster, secrets, cephChart, nfsChart, scrapeTargets, after: networkCheck.ready },
       inCluster,
     );
     // From a new cluster no host can leave, so its checks need not wait for that.
     const hosts = cluster.living ? removal.ready : [...controlPlane.ready, ...workers.ready];
     const checks = new ClusterChecks(
       `${name}-checks`,
-      { cluster, privateKey, after: [network, ...hosts, ...services.ready] },
+      { cluster, privateKey, after: [network, ...networkCheck.ready, ...hosts, ...services.ready] },
       child,
     );
 

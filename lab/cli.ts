@@ -1,5 +1,5 @@
 import { rm } from "node:fs/promises";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { messageOf } from "../ha/shared/errors";
 import { down as removeHosts } from "./hosts/hosts";
@@ -21,6 +21,14 @@ program
   .addOption(new Option("--topology <topology>", "where etcd runs").choices(["stacked", "external"]))
   .option("--masters <n>", "masters", count)
   .option("--workers <n>", "workers", count)
+  .addOption(
+    new Option("--cni <cni>", "pod network; calico needs --images and --charts").choices([
+      "kube-router",
+      "calico",
+    ]),
+  )
+  .option("--images <dir>", "directory of image archives (*.tar, as docker save writes them)", typedPath)
+  .option("--charts <dir>", "directory of chart files under upstream's names", typedPath)
   .addOption(
     new Option(
       "--without <part...>",
@@ -98,6 +106,11 @@ function pass(name: string, description: string, run: (args: string[]) => Promis
 
 function inNetwork(...command: readonly string[]): Promise<number> {
   return passThrough("nsenter", inLabNetwork(lab, ...command));
+}
+
+/** npm runs the lab in the checkout's root, and names the directory in which the user typed the command. */
+function typedPath(text: string): string {
+  return resolve(process.env.INIT_CWD ?? "", text);
 }
 
 function count(text: string): number {

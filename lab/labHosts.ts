@@ -1,4 +1,4 @@
-import type { ProfileName, Role, Topology } from "../components/spec/types";
+import type { Cni, ProfileName, Role, Topology } from "../components/spec/types";
 import { PROFILES } from "../components/spec/profiles";
 
 /** Parts that are built after the core: a cluster with volumes, DNS and metrics is usable without them. */
@@ -21,6 +21,12 @@ export interface Shape {
   readonly without?: readonly Part[];
   /** Whether web-app is the only sample; by default all samples run. */
   readonly onlyWebApp?: boolean;
+  /** Pod network; kube-router by default, whose image the lab can build. */
+  readonly cni?: Cni;
+  /** Absolute path of a directory with image archives that the lab adds to its own. */
+  readonly images?: string;
+  /** Absolute path of a directory with chart files under upstream's names. */
+  readonly charts?: string;
 }
 
 /** 3 etcd members, 3 masters, 3 workers and 2 load balancers, with all parts. */

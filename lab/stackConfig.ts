@@ -41,7 +41,11 @@ export async function writeStackConfig(lab: Lab, shape: Shape, bundle: string, f
     topology: shape.topology,
     endpoint: { address: "192.168.10.100", dnsName: "k8s-api.example.com" },
     ssh: { user: "root", privateKey: SSH_KEY },
-    network: { cni: "kube-router", encapsulation: "None", proxyMode: "iptables" },
+    // Calico runs with the package's defaults. kube-router's default needs IP-in-IP, which the machine's kernel may lack.
+    network:
+      shape.cni === "calico"
+        ? { cni: "calico" }
+        : { cni: "kube-router", encapsulation: "None", proxyMode: "iptables" },
     artifacts: {
       source: "bundle",
       baseUrl: `http://${BUNDLE_SERVER.address}:${BUNDLE_SERVER.port}`,

@@ -10,6 +10,7 @@ import { relayInterrupts } from "./interrupt";
 import type { Lab } from "./lab";
 import { clearStaleLock } from "./lock";
 import { serveObjectStore } from "./objectStore";
+import { bundleWith, checkOwnFiles, takeCharts } from "./ownFiles";
 import { Progress } from "../ha/shared/progress";
 import { coreOf, DEFAULT_SHAPE, hostsOf, weightOf, type Shape } from "./labHosts";
 import { SSH_KEY, STORE_KEYS, writeKnownHosts, writeStackConfig } from "./stackConfig";
@@ -61,12 +62,24 @@ export async function prepare(lab: Lab, wanted: Partial<Shape>, progress: Progre
         "Next: npm run lab -- pulumi destroy --yes (or npm run lab -- down), then up again",
     );
   }
+  const [was = "kube-router", cni = "kube-router"] = [before?.shape.cni, shape.cni];
+  if (before && was !== cni && (await storedResources(lab)).length > 0) {
+    throw new Error(
+      `the present cluster's pod network is ${was}, which can't change while the cluster exists. Next: npm run lab -- down, then up again`,
+    );
+  }
+  const archives = await checkOwnFiles(shape);
   await installPackages(progress);
   // On a first run both take minutes: compiling needs processors, the hosts' root file system network and disk.
   const [tools] = await Promise.all([
     getTools(lab, shape, progress),
     progress.stage("root file system of the hosts", () => ensureBase((line) => progress.say(line))),
   ]);
+  if (archives.length > 0)
+    tools.bundle = await progress.stage(`${archives.length} image archives added to the bundle`, () =>
+      bundleWith(lab, tools.bundle, archives),
+    );
+  if (shape.charts !== undefined) await takeCharts(lab, shape.charts);
   const hosts = hostsOf(shape).map((host) => ({ ...host, weight: weightOf(host) }));
   await progress.stage(`${hosts.length} hosts boot and answer ssh`, () => bootHosts(lab, hosts));
   await serveBundle(lab, tools.bundle);
@@ -132,6 +145,7 @@ export async function up(lab: Lab, wanted: Partial<Shape>): Promise<void> {
   const progress = new Progress();
   try {
     const shape = await completeShape(lab, wanted);
+    await checkOwnFiles(shape);
     if (await coreComesFirst(lab, shape, progress)) {
       // Compiling leaves the network idle, so the services' sources are downloaded meanwhile.
       const sources = fetchSources(lab, shape);

@@ -6,7 +6,7 @@ import type { Chart } from "./charts";
 
 /** File of a Helm chart on this machine. */
 export interface ChartFile {
-  /** Path of the .tgz file, best relative to the project, as it is in the stack's state. Default: upstream's file name in charts/. */
+  /** Path of the .tgz file, best relative to the project, as it is in the stack's state. Default: upstream's file name in charts/, or in the directory that HA_KUBERNETES_CHARTS names. */
   readonly path?: string;
   /** sha256 of the file in hex. Default: the file's line in SHA256SUMS in the same folder, which `npm run charts` writes. */
   readonly sha256?: string;
@@ -26,7 +26,7 @@ export function verifyChart(
   { title, file }: Pick<Chart, "title" | "file">,
   chart: ChartFile = {},
 ): VerifiedChart {
-  const path = chart.path ?? join("charts", file);
+  const path = chart.path ?? join(process.env["HA_KUBERNETES_CHARTS"] ?? "charts", file);
   if (!existsSync(path)) {
     throw new ChartError(
       `${title}'s chart ${path} is not there. Likely cause: it was never fetched on this machine. Next: npm run charts.`,

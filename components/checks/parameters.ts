@@ -20,6 +20,22 @@ const NETWORK_SETS: Record<Cni, string> = {
   calico: "calico-system/calico-node",
 };
 
+/** Labels k8s-app of the pods without which a node has no pod network, each before those that need it. */
+const NETWORK_APPS: Record<Cni, readonly string[]> = {
+  "kube-router": ["kube-router"],
+  calico: ["tigera-operator", "calico-typha", "calico-node"],
+};
+
+/** Parameters of pod-network.sh that describe this cluster. Services run on workers, so they don't wait for the masters' network. */
+export function networkParameters({ hosts, network, endpoint }: ClusterSpec): Record<string, string> {
+  return {
+    nodes: (hosts.workers.length > 0 ? hosts.workers : hosts.masters).map(({ name }) => name).join(","),
+    network: NETWORK_SETS[network.cni],
+    apps: NETWORK_APPS[network.cni].join(","),
+    endpoint: `${endpoint.address}:${endpoint.port}`,
+  };
+}
+
 /** Parameters of checks.sh that describe this cluster. */
 export function checkParameters(cluster: ClusterSpec): Record<string, string> {
   const { masters, workers, etcd } = cluster.hosts;

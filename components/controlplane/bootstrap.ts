@@ -3,14 +3,19 @@ import { JOINER } from "../pki/pki";
 import { stringify } from "yaml";
 import { OWN_NAMESPACE } from "../spec/wellKnown";
 
-/** Label of the Leases that name removed nodes. */
-const REMOVED = "ha-kubernetes.io/removed";
+/** Start of the annotation by which the package's namespace names a removed node; the node's name follows. */
+export const REMOVED_ANNOTATION = "removed.ha-kubernetes.io/";
+
+const REMOVED_POLICY = "removed-hosts.ha-kubernetes.io";
 
 /**
  * Objects by which removed hosts stay out of the cluster.
  *
- * - A removed host still has its kubelet's certificate. If it boots again before it was wiped, the API refuses its Node object, as a Lease with its
- *   name has the label {@link REMOVED}. A host that joins under an old name deletes that Lease first.
+ * - A removed host still has its kubelet's certificate. If it boots again before it was wiped, the API refuses its Node object, as the
+ *   package's namespace has the annotation {@link REMOVED_ANNOTATION} with its name. A Lease `removed-NAME` records the removal and its time. A
+ *   host that joins under an old name deletes both first.
+ * - The policy's parameter is a Namespace. Aggregated API servers, such as Calico's, watch the parameters of every policy, and are not ready until
+ *   they can. Namespaces they watch anyway.
  * - Each node may read the list of nodes: a wipe refuses a host that is on it.
  *
  * @see https://kubernetes.io/docs/reference/access-authn-authz/validating-admission-policy/#parameter-resources
@@ -19,10 +24,10 @@ const REMOVAL_OBJECTS = [
   {
     apiVersion: "admissionregistration.k8s.io/v1",
     kind: "ValidatingAdmissionPolicy",
-    metadata: { name: "removed-nodes.ha-kubernetes.io" },
+    metadata: { name: REMOVED_POLICY },
     spec: {
       failurePolicy: "Fail",
-      paramKind: { apiVersion: "coordination.k8s.io/v1", kind: "Lease" },
+      paramKind: { apiVersion: "v1", kind: "Namespace" },
       matchConstraints: {
         resourceRules: [
           { apiGroups: [""], apiVersions: ["v1"], resources: ["nodes"], operations: ["CREATE"] },
@@ -30,7 +35,7 @@ const REMOVAL_OBJECTS = [
       },
       validations: [
         {
-          expression: "params.spec.holderIdentity != object.metadata.name",
+          expression: `!has(params.metadata.annotations) || !(("${REMOVED_ANNOTATION}" + object.metadata.name) in params.metadata.annotations)`,
           message: "this host was removed from the cluster; add it to the stack's config again, or wipe it",
         },
       ],
@@ -39,14 +44,10 @@ const REMOVAL_OBJECTS = [
   {
     apiVersion: "admissionregistration.k8s.io/v1",
     kind: "ValidatingAdmissionPolicyBinding",
-    metadata: { name: "removed-nodes.ha-kubernetes.io" },
+    metadata: { name: REMOVED_POLICY },
     spec: {
-      policyName: "removed-nodes.ha-kubernetes.io",
-      paramRef: {
-        namespace: OWN_NAMESPACE,
-        selector: { matchLabels: { [REMOVED]: "node" } },
-        parameterNotFoundAction: "Allow",
-      },
+      policyName: REMOVED_POLICY,
+      paramRef: { name: OWN_NAMESPACE, parameterNotFoundAction: "Allow" },
       validationActions: ["Deny"],
     },
   },
@@ -65,13 +66,20 @@ const REMOVAL_OBJECTS = [
   },
 ];
 
+interface Rule {
+  apiGroups: string[];
+  resources: string[];
+  resourceNames?: string[];
+  verbs: string[];
+}
+
 /** Rights of the joiner: a role of the name {@link JOINER}, in a namespace or in the whole cluster, and its binding. */
-function joinerMay(rule: { apiGroups: string[]; resources: string[]; verbs: string[] }, namespace?: string) {
+function joinerMay(rules: readonly Rule[], namespace?: string): object[] {
   const metadata = { name: JOINER, ...(namespace !== undefined && { namespace }) };
   const [role, binding] =
     namespace === undefined ? ["ClusterRole", "ClusterRoleBinding"] : ["Role", "RoleBinding"];
   return [
-    { apiVersion: "rbac.authorization.k8s.io/v1", kind: role, metadata, rules: [rule] },
+    { apiVersion: "rbac.authorization.k8s.io/v1", kind: role, metadata, rules },
     {
       apiVersion: "rbac.authorization.k8s.io/v1",
       kind: binding,
@@ -90,17 +98,21 @@ function joinerMay(rule: { apiGroups: string[]; resources: string[]; verbs: stri
 export const BOOTSTRAP_OBJECTS = [
   { apiVersion: "v1", kind: "Namespace", metadata: { name: OWN_NAMESPACE } },
   ...joinerMay(
-    {
-      apiGroups: ["coordination.k8s.io"],
-      resources: ["leases"],
-      verbs: ["get", "list", "create", "update", "delete"],
-    },
+    [
+      {
+        apiGroups: ["coordination.k8s.io"],
+        resources: ["leases"],
+        verbs: ["get", "list", "create", "update", "delete"],
+      },
+      // A worker that joins under the name of a removed one deletes that name's annotation.
+      { apiGroups: [""], resources: ["namespaces"], resourceNames: [OWN_NAMESPACE], verbs: ["get", "patch"] },
+    ],
     OWN_NAMESPACE,
   ),
   // Workers count the nodes, as a tenth of them may restart at the same time.
-  ...joinerMay({ apiGroups: [""], resources: ["nodes"], verbs: ["list"] }),
+  ...joinerMay([{ apiGroups: [""], resources: ["nodes"], verbs: ["list"] }]),
   // Without "get" the joiner can't read any Secret, not even its own.
-  ...joinerMay({ apiGroups: [""], resources: ["secrets"], verbs: ["create", "delete"] }, "kube-system"),
+  ...joinerMay([{ apiGroups: [""], resources: ["secrets"], verbs: ["create", "delete"] }], "kube-system"),
   {
     apiVersion: "admissionregistration.k8s.io/v1",
     kind: "ValidatingAdmissionPolicy",

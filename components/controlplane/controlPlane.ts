@@ -119,6 +119,7 @@ function masterScript(name: string, cluster: ClusterSpec, parent: pulumi.Resourc
         join(scripts, "renew-certificates.sh"),
         join(scripts, "drain.sh"),
         join(scripts, "reboot.sh"),
+        join(scripts, "removed-nodes.sh"),
         join(scripts, "kubeadm.sh"),
         join(scripts, "master.sh"),
       ],

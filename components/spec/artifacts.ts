@@ -99,7 +99,7 @@ export function etcdImage(versions: Pick<Versions, "etcd">): string {
 export const ETCD_IMAGE_REPOSITORY = "gcr.io/etcd-development";
 
 /** Images of the pod network; for Calico, those of the chart with goldmane, whisker, flexVolumePath and the CSI driver off. */
-function cniImages(cni: ClusterSpec["network"]["cni"], v: Versions): string[] {
+export function cniImages(cni: ClusterSpec["network"]["cni"], v: Versions): string[] {
   switch (cni) {
     case "kube-router":
       return [`docker.io/cloudnativelabs/kube-router:v${v.kubeRouter}`];

@@ -1,3 +1,5 @@
+import { REMOVED_ANNOTATION } from "../../components/controlplane/bootstrap";
+import { runPhase } from "../shared/phases";
 import type { Hosts } from "../shared/hosts";
 import type { Progress } from "../shared/progress";
 import type { Remote } from "../../components/host/remote";
@@ -5,8 +7,7 @@ import type { Remote } from "../../components/host/remote";
 const KUBECTL = "kubectl --kubeconfig /etc/kubernetes/admin.conf";
 
 /**
- * Restarts the kubelet of each host whose Node object is missing in the restored data: a kubelet creates it only when it starts. Before, it deletes
- * restored Leases by which `pulumi up` had once removed hosts that have joined again: the API refuses their nodes.
+ * Restarts the kubelet of each host whose Node object is missing in the restored data: a kubelet creates it only when it starts.
  */
 export async function registerNodes(
   hosts: Hosts,
@@ -14,8 +15,10 @@ export async function registerNodes(
   progress: Progress,
 ): Promise<void> {
   if (!master) return;
-  const removals = hosts.nodes.map(({ host }) => `removed-${host.name}`).join(" ");
-  await master.run(`${KUBECTL} -n ha-kubernetes delete leases --ignore-not-found ${removals}`);
+  await admitNodes(
+    master,
+    hosts.nodes.map(({ host }) => host.name),
+  );
   const registered = (await master.run(`${KUBECTL} get nodes -o name`)).split("\n");
   const missing = hosts.nodes.filter(({ host }) => !registered.includes(`node/${host.name}`));
   if (missing.length === 0) return;
@@ -36,4 +39,18 @@ export async function registerNodes(
       }
     }, missing),
   );
+}
+
+/**
+ * Replaces the policies of the release that took the snapshot. Then deletes the restored marks by which `pulumi up` had once removed hosts that
+ * have joined again: the API refuses their nodes.
+ */
+async function admitNodes(master: Remote, names: readonly string[]): Promise<void> {
+  // A master that an earlier release has built lacks the phase until the next `pulumi up`, which then does the same.
+  const phase = await master.run("grep -c '^phase_bootstrap()' .ha-kubernetes-master.sh || true");
+  if (Number(phase) > 0) await runPhase(master, "bootstrap");
+  const annotations = names.map((name) => `${REMOVED_ANNOTATION}${name}-`).join(" ");
+  const leases = names.map((name) => `removed-${name}`).join(" ");
+  await master.run(`${KUBECTL} annotate namespace ha-kubernetes ${annotations}`);
+  await master.run(`${KUBECTL} -n ha-kubernetes delete leases --ignore-not-found ${leases}`);
 }

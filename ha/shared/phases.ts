@@ -10,7 +10,7 @@ const REASON_PRINTED = 70;
  * balancer.
  */
 export const PHASES = {
-  master: ["api_stop", "api_start", "api_restart", "dns", "renew", "drain", "uncordon"],
+  master: ["api_stop", "api_start", "api_restart", "bootstrap", "dns", "renew", "drain", "uncordon"],
   masterOrBalancer: ["reboot"],
   nodeOrBalancer: ["ready"],
   member: [

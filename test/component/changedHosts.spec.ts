@@ -47,6 +47,7 @@ describe("adding a worker", () => {
         changed: [
           name,
           `${name}-removal-edit`,
+          `${name}-network-check-master-check`,
           `${name}-removal-master-remove`,
           `${name}-checks-master-check`,
         ],
@@ -69,6 +70,7 @@ describe("adding a worker", () => {
     assert.deepEqual(changed, [
       "medium",
       "medium-removal-edit",
+      "medium-network-check-master-check",
       "medium-removal-master-remove",
       "medium-checks-master-check",
     ]);

@@ -85,6 +85,19 @@ describe("order of a cluster with external etcd", () => {
     );
   });
 
+  it("starts the services' pods when the workers have a pod network, without the other masters", async () => {
+    const run = await exampleRun("small");
+    const check = "dev-network-check-master-check";
+    const before = run.waitsFor(run.named(check));
+    for (const name of ["dev-network-calico", "dev-worker-worker-3-apply"])
+      assert.ok(before.includes(name), name);
+    assert.deepEqual(before.filter((name) => /master-\d-apply$/.test(name)), [first]);
+    const deployments = run.of("kubernetes:apps/v1:Deployment");
+    assert.ok(deployments.length > 0);
+    for (const deployment of deployments)
+      assert.ok(run.waitsFor(deployment).includes(check), deployment.name);
+  });
+
   it("checks the cluster last", async () => {
     const run = await exampleRun("small");
     const check = run.named("dev-checks-master-check");

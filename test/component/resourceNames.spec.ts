@@ -17,7 +17,15 @@ describe("names of resources", () => {
       );
       const run = await exampleRun(stack);
       const found = run.of("ha-kubernetes:index:RemoteHost").map((host) => host.name);
-      assert.deepEqual(found.sort(), [...expected, `${name}-checks-master`, `${name}-removal-master`].sort());
+      assert.deepEqual(
+        found.sort(),
+        [
+          ...expected,
+          `${name}-checks-master`,
+          `${name}-network-check-master`,
+          `${name}-removal-master`,
+        ].sort(),
+      );
     });
   }
 

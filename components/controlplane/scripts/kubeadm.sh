@@ -78,13 +78,12 @@ master_init() {
 # name was removed. A new cluster may refuse the request, and does not need it.
 admit_when_ready() {
   retry 240 2 master_answers || return 0
-  own_kubectl -n ha-kubernetes delete lease "removed-${param[host]}" --ignore-not-found || true
+  node_admit own_kubectl || true
 }
 
-# cluster_objects: the joiner's rights, and the changes of kubeadm's CoreDNS. To validate them, kubectl would read the schema of all objects, which
-# takes a new API server seconds to make.
+# cluster_objects: the joiner's rights, and the changes of kubeadm's CoreDNS.
 cluster_objects() {
-  embedded bootstrap.yaml | own_kubectl apply --validate=false -f -
+  bootstrap_objects
   own_kubectl -n kube-system patch deployment coredns --patch "$(embedded coredns.yaml)"
 }
 
@@ -142,7 +141,7 @@ static_pods_announced() {
 
 kubeadm_join() {
   local waker code=0
-  node_admit || return 1
+  node_admit node_kubectl || return 1
   [ -n "$ETCD_ENDPOINTS" ] || stacked_make_room || return 1
   # wake_kubelet must not inherit the ssh session and the lock, which have to end with this script.
   wake_kubelet 3>&- 4>&- 9>&- &

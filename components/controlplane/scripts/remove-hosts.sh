@@ -264,4 +264,5 @@ keep_out() {
  "metadata": {"name": "removed-$1", "namespace": "ha-kubernetes", "labels": {"ha-kubernetes.io/removed": "node"}},
  "spec": {"holderIdentity": "$1"}}
 LEASE
+  api_kubectl annotate namespace ha-kubernetes --overwrite "removed.ha-kubernetes.io/$1=true"
 }

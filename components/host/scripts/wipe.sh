@@ -8,5 +8,5 @@ wipe_common() {
   systemctl daemon-reload
   rm -rf "$STATE_DIR" "$CACHE" "$LOG_DIR" "$KUBECACHEDIR"
   # The oldest master also has the scripts of the cluster's checks and of the removal of hosts.
-  rm -f "$0" "$(dirname "$0")"/.ha-kubernetes-{checks,removal}.sh
+  rm -f "$0" "$(dirname "$0")"/.ha-kubernetes-{checks,network,removal}.sh
 }

@@ -145,9 +145,10 @@ node_rejoin() {
   mv -f "$STATE_DIR/built" "$STATE_DIR/kubeadm-started"
 }
 
-# node_admit: lets this host register as a node if one of its name was removed before.
+# node_admit KUBECTL: lets this host register as a node if one of its name was removed before. The Lease goes last, as node_rejoin reads it.
 node_admit() {
-  node_kubectl delete lease "removed-${param[host]}" --ignore-not-found
+  "$1" patch namespace ha-kubernetes --type merge -p "{\"metadata\": {\"annotations\": {\"removed.ha-kubernetes.io/${param[host]}\": null}}}" &&
+    "$1" -n ha-kubernetes delete lease "removed-${param[host]}" --ignore-not-found
 }
 
 # node_is_built: true if kubeadm has made this host a node.

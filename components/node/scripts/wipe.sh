@@ -16,6 +16,7 @@ node_wipe() {
   wipe_processes
   wipe_mounts
   wipe_network
+  [ "$(built_with network.cni)" != calico ] || wipe_calico
   rm -rf /etc/kubernetes /etc/cni /etc/containerd /opt/cni /var/lib/cni /run/flannel \
     /etc/systemd/system/{kubelet,containerd}.service /etc/systemd/system/kubelet.service.d \
     /etc/modules-load.d/ha-kubernetes.conf /etc/tmpfiles.d/ha-kubernetes.conf /etc/sysctl.d/90-ha-kubernetes.conf \
@@ -79,11 +80,35 @@ wipe_network() {
     ip link delete "$link" 2>/dev/null || true
   done
   # kube-router's routes to the other nodes' pods (GoBGP's protocol number).
-  ip route flush proto 17 2>/dev/null || true
+  wipe_pod_routes 17
   # Removes only the chains of Kubernetes and its networks, and keeps the operator's own rules.
   iptables-save 2>/dev/null | grep -v -e KUBE- -e CNI- -e cali | iptables-restore || true
   nft delete table ip kube-proxy 2>/dev/null || true
   for set in $(ipset list -n 2>/dev/null | grep -E '^(KUBE-|kube-router-|cali)'); do
     ipset destroy "$set" 2>/dev/null || true
   done
+}
+
+# wipe_pod_routes PROTOCOL: deletes the routes of a routing daemon into the pod network. The operator's own daemon may have the same protocol.
+wipe_pod_routes() {
+  ip route flush root "$(built_with network.podCidr)" proto "$1" 2>/dev/null || true
+}
+
+# wipe_calico: removes what calico-node has made on the host. It keeps all of it when it ends, so that pods outlive its restart.
+wipe_calico() {
+  # Felix takes protocol 80 for its own in the main table, whatever the destination. With BGP the routes are those of BIRD, protocol 12.
+  ip route flush proto 80 2>/dev/null || true
+  wipe_pod_routes 12
+  # The kernel's IP-in-IP device can't be deleted.
+  ip address flush dev tunl0 to "$(built_with network.podCidr)" 2>/dev/null || true
+  nft delete table ip calico 2>/dev/null || true
+  # The host's own cgroups are mounted there, maybe several times, and `rm` must not descend into them.
+  while umount -l /run/calico/cgroup 2>/dev/null; do :; done
+  rm -rf --one-file-system /run/calico /var/lib/calico /var/log/calico
+  rmdir /run/nodeagent 2>/dev/null || true
+}
+
+# built_with SETTING: prints the value of a setting that a node can't change.
+built_with() {
+  embedded built | awk -F'\t' -v setting="$1" '$1 == setting { print $2 }'
 }

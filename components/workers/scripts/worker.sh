@@ -69,7 +69,7 @@ worker_join() {
 
 # worker_kubeadm_join: creates a token for this join, joins, and revokes the token.
 worker_kubeadm_join() {
-  worker_revoke && node_admit || return 1
+  worker_revoke && node_admit node_kubectl || return 1
   param[token]=$(kubeadm token generate) || return 1
   echo "${param[token]%%.*}" | put_file "$JOIN_TOKEN" 0644
   filled kubeadm-token.yaml | put_file "$RUN/token.yaml" 0600

@@ -32,7 +32,10 @@ export function withCluster(shape: Shape): void {
   beforeWithoutTimeout(async () => {
     const standing = (await readState(lab))?.shape;
     // A cluster keeps the node of a worker that has left the config, so a smaller cluster needs new hosts.
-    if (standing && (standing.topology !== shape.topology || standing.workers > shape.workers))
+    if (
+      standing &&
+      (standing.topology !== shape.topology || standing.cni !== shape.cni || standing.workers > shape.workers)
+    )
       await removeAll();
     await prepare(lab, shape, progress);
     await up();
@@ -55,7 +58,15 @@ export async function newHosts(shape: Shape): Promise<void> {
 export async function removeAll(): Promise<void> {
   await endEngine();
   await hosts.down(lab);
-  for (const name of ["state", "Pulumi.lab.yaml", "passphrase", "lab.json", "kubeconfig", "bundle-server"])
+  for (const name of [
+    "state",
+    "Pulumi.lab.yaml",
+    "passphrase",
+    "lab.json",
+    "kubeconfig",
+    "bundle-server",
+    "charts",
+  ])
     await rm(join(lab.dir, name), { recursive: true, force: true });
 }
 

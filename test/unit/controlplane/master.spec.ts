@@ -43,7 +43,7 @@ describe("the first master, before it begins a cluster", () => {
     );
     const { status, stderr } = await host.run({
       phase: "lease_renew() { :; }; cluster_objects() { :; }; rm() { :; }; master_init",
-      shell: ["controlplane/scripts/kubeadm.sh", "controlplane/scripts/master.sh"],
+      shell: ["node/scripts/node.sh", "controlplane/scripts/kubeadm.sh", "controlplane/scripts/master.sh"],
     });
     assert.equal(status, 0, stderr);
   });

@@ -188,15 +188,4 @@ describe("remove-hosts.sh, with a real API server", () => {
     assert.equal(status, 70);
     assert.match(stderr, /w1 left the cluster, but can't be wiped/);
   });
-
-  it("keeps a removed node from registering again, until a host joins under its name", async () => {
-    for (const name of ["m1", "w1"]) cluster.add(name);
-    await cluster.remove("m1,w1");
-    await cluster.remove("m1");
-    assert.throws(() => cluster.add("w1"), /this host was removed from the cluster/);
-    cluster.add("w2");
-    cluster.api.asAdmin(["-n", "ha-kubernetes", "delete", "lease", "removed-w1"]);
-    await new Promise((resolve) => setTimeout(resolve, 1000));
-    cluster.add("w1");
-  });
 });

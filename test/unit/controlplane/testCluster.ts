@@ -22,6 +22,7 @@ export class TestCluster {
       api.asAdmin(["delete", "pods", "--all", "--force"]);
       api.asAdmin(["delete", "nodes", "--all"]);
       api.asAdmin(["-n", "ha-kubernetes", "delete", "configmaps,leases", "--all"]);
+      api.asAdmin(["patch", "namespace", "ha-kubernetes", "-p", '{"metadata": {"annotations": null}}']);
     });
   }
 

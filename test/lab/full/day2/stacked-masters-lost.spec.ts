@@ -69,6 +69,7 @@ describe("masters with stacked etcd that lose their data", () => {
     this.timeout(scaled(1500) * 1000);
     // The snapshot is from a time at which a host with the name m1 was removed.
     await apply(REMOVED_M1);
+    await kubectl("annotate", "namespace", "ha-kubernetes", "removed.ha-kubernetes.io/m1=true");
     await kubectl("delete", "node", "m1");
     const name = await runOn("m2", "ha-kubernetes-etcd-backup take");
     await reinstall(MASTERS, STACKED);

@@ -1,0 +1,73 @@
+import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { nodeFiles } from "../../../components/node/files";
+import { parseCluster } from "../../../components/spec/parse";
+import type { Cni } from "../../../components/spec/types";
+import { render, TestHost } from "../host/testHost";
+import { goodConfig } from "../spec/configs";
+import { need } from "../support/programs";
+
+/** Routes of the operator, some by the protocols that pod networks use too. */
+const FOREIGN_ROUTES = ["10.244.9.0/24 proto static", "172.16.1.0/24 proto bird", "172.16.2.0/24 proto 17"];
+
+const CALICO_DIRECTORIES = ["/run/calico", "/var/lib/calico", "/var/log/calico"];
+
+describe("the wipe of a node's pod network", () => {
+  let host: TestHost;
+  TestHost.each((made) => {
+    host = made;
+    host.fake("systemctl");
+    for (const directory of CALICO_DIRECTORIES) host.write(`${directory}/file`, "");
+    host.write("/var/cgroups/system.slice/tasks", "");
+  });
+  before(function () {
+    need(this, "ip");
+  });
+
+  /** Wipes a host that has these routes, in a network namespace of its own; returns the routes and Calico's mounts that are left. */
+  async function wipe(cni: Cni, routes: readonly string[], before = ""): Promise<string[]> {
+    const script = render({
+      phase: `
+        ${[...routes, ...FOREIGN_ROUTES].map((route) => `ip route add blackhole ${route}`).join("\n")}
+        ${before}
+        # The rest of the wipe would end this machine's containers and delete its programs.
+        wipe_processes() { :; }; wipe_mounts() { :; }; wipe_common() { :; }
+        rm() { [[ $* = *" /etc/"* ]] || command rm "$@"; }
+        node_wipe
+        { ip route | cut -d' ' -f2-4; grep -o ' /run/calico[^ ]*' /proc/mounts || true; } >/var/left`,
+      shell: ["node/scripts/wipe.sh"],
+      files: nodeFiles(parseCluster(goodConfig({ network: { cni } }))),
+    });
+    host.write("/var/wipe.sh", script);
+    const { status, stderr } = await host.inside([
+      "unshare",
+      "--net",
+      "bash",
+      "-c",
+      "ip link set lo up && bash /var/wipe.sh test host=h1",
+    ]);
+    assert.equal(status, 0, stderr);
+    return host.read("/var/left").trimEnd().split("\n");
+  }
+
+  it("removes the routes of Felix and BIRD, and keeps the operator's", async () => {
+    const routes = ["10.244.1.0/26 proto 80", "10.99.0.0/26 proto 80", "10.244.2.0/26 proto bird"];
+    assert.deepEqual(await wipe("calico", routes), FOREIGN_ROUTES);
+  });
+
+  it("removes Calico's mount, logs and state, and nothing of what is mounted", async () => {
+    const mount = "mkdir -p /run/calico/cgroup; mount --bind /var/cgroups /run/calico/cgroup";
+    assert.deepEqual(await wipe("calico", [], `${mount}; ${mount}`), FOREIGN_ROUTES);
+    for (const directory of CALICO_DIRECTORIES) assert.ok(!existsSync(host.at(directory)), directory);
+    assert.ok(existsSync(host.at("/var/cgroups/system.slice/tasks")));
+  });
+
+  it("removes the routes of kube-router, and nothing of a Calico that the package did not install", async () => {
+    const calico = "10.99.0.0/26 proto 80";
+    assert.deepEqual(await wipe("kube-router", ["10.244.1.0/24 proto 17", calico]), [
+      calico,
+      ...FOREIGN_ROUTES,
+    ]);
+    for (const directory of CALICO_DIRECTORIES) assert.ok(existsSync(host.at(directory)), directory);
+  });
+});
