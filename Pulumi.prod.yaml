@@ -6,6 +6,7 @@ config:
   ha-kubernetes:cluster:
     name: prod
     profile: large
+    kubernetesVersion: 1.36.4
     endpoint:
       address: 192.168.10.100
       dnsName: k8s-api.example.com

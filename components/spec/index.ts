@@ -1,6 +1,7 @@
 export * from "./types";
 export type { NodePort, PodPort, ScrapeTarget } from "./scrapeTarget";
-export { builtWith, type BuiltWith } from "./changes";
+export { builtWith, readRecord, type BuiltWith } from "./record/builtWith";
+export type { ClusterRecord } from "./record/record";
 export type { OwnCas } from "./ownCas";
 export { parseCluster, parseServices, type ParseOptions } from "./parse";
 export { secretNames } from "./secretNames";

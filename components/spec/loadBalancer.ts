@@ -1,6 +1,6 @@
 import { z } from "zod";
-import type { BuiltWith } from "./changes";
 import type { HostSpec } from "./hosts/hosts";
+import type { RecordedHost } from "./record/record";
 import { hostsOf, onHosts, plural, type RuleProblem } from "./rules";
 import type { ClusterConfig } from "./schema";
 import { about, type DeepReadonly } from "./schemaHelpers";
@@ -61,28 +61,13 @@ export function* loadBalancerRule(config: ClusterConfig, living: boolean): Gener
   }
 }
 
-/** Key under which a living cluster's load balancers are recorded, the preferred one first. */
-export const LOAD_BALANCERS = "hosts (load balancers)";
-
-/** Load balancers as they are recorded: "lb-1 192.168.10.11, lb-2 192.168.10.12". */
-export function recordOf(hosts: readonly HostSpec[]): string {
-  return hosts.map(entry).join(", ");
-}
-
 /**
  * The load balancers, the preferred one first: those of the living cluster in their recorded order, then new ones in the order of the config. So
  * the VIP moves once when its host is replaced, wherever the new host's lines are, and not a second time to the new host.
  */
-export function preferredFirst(hosts: readonly HostSpec[], before: BuiltWith = {}): HostSpec[] {
-  const age = (host: HostSpec) => recorded(before).indexOf(entry(host));
+export function preferredFirst(hosts: readonly HostSpec[], before: readonly RecordedHost[]): HostSpec[] {
+  const age = (host: HostSpec) =>
+    before.findIndex(({ name, address }) => name === host.name && address === host.address);
   const old = hosts.filter((host) => age(host) >= 0).sort((a, b) => age(a) - age(b));
   return [...old, ...hosts.filter((host) => age(host) < 0)];
-}
-
-function recorded({ [LOAD_BALANCERS]: hosts = "" }: BuiltWith): string[] {
-  return hosts === "" ? [] : hosts.split(", ");
-}
-
-function entry({ name, address }: HostSpec): string {
-  return `${name} ${address}`;
 }

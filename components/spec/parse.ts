@@ -1,7 +1,7 @@
 import { acceptedParts, isGroup } from "./acceptedParts";
 import { artifactsRules, artifactSource } from "./artifactSource";
 import { backupRule, backupSpec } from "./backup";
-import { changesSince, ORIGINS, type BuiltWith } from "./changes";
+import { changesSince } from "./changes";
 import { controlPlaneSpec, NODE_SETTINGS } from "./controlPlane";
 import { endpointRule } from "./endpoint";
 import { etcdSpec } from "./etcd";
@@ -14,13 +14,15 @@ import { monitoringRules, monitoringSpec } from "./monitoring";
 import { networkRules, networkSpec } from "./network";
 import { caFingerprints, type OwnCas } from "./ownCas";
 import { ConfigError } from "./problems";
+import { readRecord, type BuiltWith } from "./record/builtWith";
+import type { ClusterRecord } from "./record/record";
 import { applyRules, hostsOf, topologyOf, type Rule } from "./rules";
 import { samplesRules, samplesSpec } from "./samples";
 import { clusterSchema, servicesSchema, type ClusterConfig, type ServicesConfig } from "./schema";
 import { readConfig } from "./schemaErrors";
 import { storageRules, storageSpec } from "./storage";
 import type { ClusterSpec, Role, ServicesSpec } from "./types";
-import { versionRule, versionsFor } from "./versions";
+import { uninstallable, versionRule, versionsFor } from "./versions";
 
 /** Rules of the sections about services. */
 const SERVICE_RULES: readonly Rule[] = [
@@ -63,12 +65,19 @@ export interface ParseOptions {
 
 /** The checked, complete and frozen cluster of a config; throws a ConfigError with every problem at once. */
 export function parseCluster(input: unknown, { builtWith, ownCas }: ParseOptions = {}): ClusterSpec {
-  const { config, errors: ofSchema } = readConfig(clusterSchema, input);
-  const ofRules = applyRules(CLUSTER_RULES, config, builtWith !== undefined);
+  const record = builtWith && readRecord(builtWith);
+  const { config, errors: ofSchema } = readConfig(clusterSchema, withRunningVersion(input, record));
+  const ofRules = applyRules(CLUSTER_RULES, config, record !== undefined);
   const ofCas = ownCas ? caFingerprints(ownCas) : { fingerprints: {}, problems: [] };
-  const spec = ofSchema.length === 0 ? complete(config, ofCas.fingerprints, builtWith) : undefined;
-  const ofChanges = spec && builtWith ? changesSince(builtWith, spec) : { errors: [], warnings: [] };
-  const errors = [...ofSchema, ...ofRules.errors, ...ofCas.problems, ...ofChanges.errors];
+  const spec = ofSchema.length === 0 ? complete(config, ofCas.fingerprints, record) : undefined;
+  const ofChanges = spec && record ? changesSince(record, spec) : { errors: [], warnings: [] };
+  const errors = [
+    ...ofSchema,
+    ...ofRules.errors,
+    ...ofCas.problems,
+    ...ofChanges.errors,
+    ...(spec ? uninstallable(spec) : []),
+  ];
   if (spec === undefined || errors.length > 0) throw new ConfigError(errors);
   return deepFreeze({ ...spec, warnings: [...ofRules.warnings, ...ofChanges.warnings] });
 }
@@ -88,23 +97,30 @@ export function parseServices(input: unknown): ServicesSpec {
   return deepFreeze({ ...servicesSpec(config), warnings: ofRules.warnings });
 }
 
+/** A running cluster whose config names no version keeps its own, whatever the default of this release is. */
+function withRunningVersion(input: unknown, record: ClusterRecord | undefined): unknown {
+  const running = record?.settings.kubernetesVersion;
+  if (running === undefined || !isGroup(input)) return input;
+  return { ...input, kubernetesVersion: input["kubernetesVersion"] ?? running };
+}
+
 /** The config with every default; undefined for a version that is not supported, which a rule reports. */
 function complete(
   config: ClusterConfig,
   fingerprints: ClusterSpec["caFingerprints"],
-  builtWith: BuiltWith | undefined,
+  record: ClusterRecord | undefined,
 ): Omit<ClusterSpec, "warnings"> | undefined {
   const { name, profile, architecture, endpoint, loadBalancer, ignorePreflightErrors, ssh } = config;
   const versions = versionsFor(config.kubernetesVersion);
   if (versions === undefined) return undefined;
   const byRole = (role: Role) => hostsOf(config, role).map((host) => hostSpec(host, ssh));
-  const [etcd, masters, living] = [byRole("etcd"), byRole("master"), builtWith !== undefined];
+  const [etcd, masters, before] = [byRole("etcd"), byRole("master"), record?.hosts ?? []];
   return {
     name,
     profile,
     topology: topologyOf(config),
     architecture,
-    versions,
+    versions: { ...versions, ...record?.versions },
     artifacts: artifactSource(config.artifacts),
     endpoint,
     loadBalancer,
@@ -120,10 +136,11 @@ function complete(
       etcd,
       masters,
       workers: byRole("worker"),
-      loadBalancers: preferredFirst(byRole("loadbalancer"), builtWith),
+      loadBalancers: preferredFirst(byRole("loadbalancer"), before),
     },
-    living,
-    origins: originsOf([etcd, masters], living, builtWith?.[ORIGINS]),
+    living: record !== undefined,
+    ...(record?.format !== undefined && { recordFormat: record.format }),
+    origins: originsOf([etcd, masters], before),
     lostHosts: config.hosts.filter(({ lost }) => lost === true).map((host) => hostSpec(host, ssh)),
   };
 }

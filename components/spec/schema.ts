@@ -36,7 +36,9 @@ export const clusterSchema = z
     architecture: z.enum(["amd64", "arm64"]).default("amd64").meta(about("CPU architecture of all hosts.")),
     kubernetesVersion: text()
       .default(DEFAULT_KUBERNETES_VERSION)
-      .meta(about("Exact version, without a leading v.")),
+      .meta(
+        about("Exact version, without a leading v. Without this key a running cluster keeps its version."),
+      ),
     endpoint: endpointSchema,
     loadBalancer: loadBalancerSchema,
     network: networkSchema,

@@ -104,6 +104,8 @@ export interface ClusterSpec {
   };
   /** Whether an earlier `up` has built the cluster. */
   readonly living: boolean;
+  /** Format of the record that the earlier `up` left; absent for a new cluster, or if it is not known. */
+  readonly recordFormat?: number;
   /** How each master and each host of etcd came into the cluster. */
   readonly origins: Origins;
   /** Hosts that are dead for good; `hosts` leaves them out. */

@@ -1,7 +1,8 @@
 import checksums from "./checksums.json";
-import type { ValueError } from "./problems";
+import type { Problem, ValueError } from "./problems";
 import { error, type RuleProblem } from "./rules";
 import type { ClusterConfig } from "./schema";
+import type { ClusterSpec } from "./types";
 
 /** Exact versions of everything that is installed, without a leading "v". */
 export interface Versions {
@@ -28,7 +29,7 @@ export const PINNED_VERSIONS: readonly string[] = Object.keys(checksums.kubeadm)
 /** Every Kubernetes version that can be installed, newest first. */
 export const KUBERNETES_VERSIONS: readonly string[] = [...BUNDLE_ONLY_VERSIONS, ...PINNED_VERSIONS];
 
-/** Versions that are the same for every Kubernetes version. */
+/** Versions of new clusters that are the same for every Kubernetes version. A running cluster keeps those of its record. */
 const COMMON = {
   // kubeadm takes any etcd from 3.5.24 on (constants.go, MinExternalEtcdVersion); the same for both topologies.
   etcd: "3.6.14",
@@ -67,6 +68,32 @@ export function tigeraOperatorVersion(calico: string): string {
 export function* versionRule({ kubernetesVersion, artifacts }: ClusterConfig): Generator<RuleProblem> {
   const wrong = checkKubernetesVersion(kubernetesVersion, artifacts.source);
   if (wrong !== undefined) yield error("kubernetesVersion", kubernetesVersion, wrong.message, wrong.cure);
+}
+
+/** Recorded versions of a running cluster that this release can't install on its hosts. It never installs another one in their place. */
+export function uninstallable({
+  versions,
+  artifacts,
+  network,
+}: Pick<ClusterSpec, "versions" | "artifacts" | "network">): Problem[] {
+  const known: [program: keyof Versions, versions: object][] = [];
+  if (network.cni === "calico") known.push(["calico", TIGERA_OPERATOR]);
+  // A bundle has checksums of its own.
+  if (artifacts.kind !== "bundle")
+    known.push(
+      ["etcd", checksums.etcd],
+      ["containerd", checksums.containerd],
+      ["runc", checksums.runc],
+      ["cniPlugins", checksums["cni-plugins"]],
+    );
+  return known
+    .filter(([program, all]) => !Object.hasOwn(all, versions[program]))
+    .map(([program]) => ({
+      path: `output builtWith (${program})`,
+      value: versions[program],
+      message: "runs in the cluster, and is unknown to this release of ha-kubernetes",
+      cure: "install the release that ran the last pulumi up, or a later one",
+    }));
 }
 
 /** Validates a Kubernetes version for a source of artifacts. */

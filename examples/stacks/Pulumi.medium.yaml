@@ -6,6 +6,7 @@ config:
   ha-kubernetes:cluster:
     name: medium
     profile: medium
+    kubernetesVersion: 1.36.4
     topology: stacked
     endpoint:
       address: 192.168.10.100

@@ -5,6 +5,7 @@ config:
   ha-kubernetes:cluster:
     name: small-stacked
     profile: small
+    kubernetesVersion: 1.36.4
     topology: stacked
     endpoint:
       address: 192.168.10.100

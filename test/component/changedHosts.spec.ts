@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { builtWith } from "../../components/spec/changes";
+import { builtWith } from "../../components/spec/record/builtWith";
 import { parseCluster } from "../../components/spec/parse";
 import { exampleHostKey } from "../unit/spec/exampleKeys";
 import type { Run } from "./support/engine";
@@ -114,7 +114,7 @@ describe("a new master at the top of the list, in the place of a dead one", () =
 /** Builds a cluster of another config with the private key of the example, which is the config of the run before. */
 function buildLike(stack: StackName, config: Written): Promise<Run> {
   const before = builtWith(example(stack));
-  return build(parseCluster(config, { builtWith: { origins: before["origins"] ?? "" } }), {
+  return build(parseCluster(config, { builtWith: before }), {
     privateKey: PRIVATE_KEY,
   });
 }

@@ -1,36 +1,22 @@
-import type { BuiltWith } from "../changes";
-import { LOAD_BALANCERS } from "../loadBalancer";
 import type { Problem } from "../problems";
+import type { RecordedHost } from "../record/record";
 import type { ClusterSpec, HostSpec, Role } from "../types";
 
-/** Keys under which a living cluster's hosts are recorded, "NAME ADDRESS, ..." each. */
-export const RECORDS = {
+/** Labels of the hosts of each role, in messages and docs. */
+export const HOST_LISTS = {
   master: "hosts (masters)",
   etcd: "hosts (etcd)",
   worker: "hosts (workers)",
-  loadbalancer: LOAD_BALANCERS,
+  loadbalancer: "hosts (load balancers)",
 } as const satisfies Record<Role, string>;
-
-/** A host of the living cluster. */
-type Recorded = Pick<HostSpec, "name" | "address" | "role">;
-
-/** Hosts as they are recorded, in the order of their names. */
-export function recordHosts(hosts: readonly HostSpec[]): string {
-  return hosts
-    .map(({ name, address }) => `${name} ${address}`)
-    .sort()
-    .join(", ");
-}
 
 /** Changes of the hosts that `up` can't carry over to a living cluster. */
 export function changedHosts(
-  before: BuiltWith,
+  before: readonly RecordedHost[],
   { hosts, lostHosts }: Pick<ClusterSpec, "hosts" | "lostHosts">,
 ): Problem[] {
   const lost = new Set(lostHosts.map(({ name }) => name));
-  const old = Object.entries(RECORDS)
-    .flatMap(([role, key]) => recorded(role as Role, before[key]))
-    .filter(({ name }) => !lost.has(name));
+  const old = before.filter(({ name }) => !lost.has(name));
   const byName = new Map(old.map((host) => [host.name, host]));
   const byAddress = new Map(old.map((host) => [host.address, host]));
   return [
@@ -47,7 +33,7 @@ export function changedHosts(
 }
 
 /** A host keeps its address and role: `up` would build the new host, then wipe the old one, which may be the same machine. */
-function changedHost({ name, address, role }: HostSpec, old: Recorded): Problem[] {
+function changedHost({ name, address, role }: HostSpec, old: RecordedHost): Problem[] {
   const path = `hosts (${name})`;
   if (address !== old.address) {
     const message = `was ${old.address} when the cluster was built, and a host keeps its address`;
@@ -61,7 +47,7 @@ function changedHost({ name, address, role }: HostSpec, old: Recorded): Problem[
 }
 
 /** A host that was renamed, or that has the address of another one: `up` would add it, then wipe the machine at that address. */
-function takenAddress({ name, address }: HostSpec, owner: Recorded | undefined): Problem[] {
+function takenAddress({ name, address }: HostSpec, owner: RecordedHost | undefined): Problem[] {
   if (!owner) return [];
   const message = `is the address of ${owner.name}, which has not left the cluster`;
   const cure =
@@ -76,12 +62,11 @@ function takenAddress({ name, address }: HostSpec, owner: Recorded | undefined):
  */
 function allExchanged(
   role: Exclude<Role, "worker">,
-  before: BuiltWith,
+  before: readonly RecordedHost[],
   hosts: readonly HostSpec[],
   lost: ReadonlySet<string>,
 ): Problem[] {
-  const path = RECORDS[role];
-  const old = recorded(role, before[path]).map(({ name }) => name);
+  const old = before.filter((host) => host.role === role).map(({ name }) => name);
   const living = old.filter((name) => !lost.has(name));
   const needed = role === "loadbalancer" ? living : old;
   if (needed.length === 0 || hosts.length === 0 || hosts.some(({ name }) => needed.includes(name))) return [];
@@ -90,14 +75,6 @@ function allExchanged(
     living.length > 0
       ? `keep ${living.at(-1)} for now, and exchange it with the next pulumi up`
       : "read docs/operations/masters-lost.md";
-  return [{ path, value: recordHosts(hosts), message, cure }];
-}
-
-function recorded(role: Role, hosts = ""): Recorded[] {
-  return hosts === ""
-    ? []
-    : hosts.split(", ").map((host) => {
-        const [name = "", address = ""] = host.split(" ");
-        return { name, address, role };
-      });
+  const value = hosts.map(({ name, address }) => `${name} ${address}`).join(", ");
+  return [{ path: HOST_LISTS[role], value, message, cure }];
 }

@@ -1,3 +1,4 @@
+import type { RecordedHost } from "../record/record";
 import type { HostSpec } from "./hosts";
 
 /**
@@ -18,29 +19,24 @@ export interface Origin {
 /** Origins by the names of the hosts. */
 export type Origins = Readonly<Record<string, Origin>>;
 
-/** The origins of some hosts as an earlier run exported them, with the machine that had the name then. */
-type Recorded = Readonly<Record<string, Origin & { readonly machine: string }>>;
-
 /** The origins of all hosts in these groups: recorded ones, and new ones for hosts that were added or reinstalled. */
 export function originsOf(
   groups: readonly (readonly HostSpec[])[],
-  living: boolean,
-  recorded: string | undefined,
+  recorded: readonly RecordedHost[],
 ): Origins {
-  const all = JSON.parse(recorded ?? "{}") as Recorded;
   return Object.fromEntries(
     groups.flatMap((hosts) => {
       const peers = hosts.map(({ name, address }) => ({ name, address }));
       const old = new Map(
         hosts.flatMap((host): [string, Origin][] => {
-          const { machine, ...origin } = all[host.name] ?? { machine: "" };
-          return machine === machineOf(host) ? [[host.name, origin as Origin]] : [];
+          const origin = recorded.find((known) => sameMachine(known, host))?.origin;
+          return origin ? [[host.name, origin]] : [];
         }),
       );
       const taken = new Set([...old.values()].map(({ turn }) => turn));
       const free = hosts.map((_, turn) => turn).filter((turn) => !taken.has(turn));
       // If all hosts are new, none is left that they could join: they begin a new cluster, or restore this one.
-      const joined = living && old.size > 0;
+      const joined = old.size > 0;
       const generation = 1 + Math.max(...[...old.values()].map((origin) => origin.generation ?? 0));
       return hosts.map(({ name }): [string, Origin] => [
         name,
@@ -62,15 +58,7 @@ export function oldestMaster(cluster: {
   return [...cluster.hosts.masters].sort((a, b) => generation(a) - generation(b))[0];
 }
 
-/** The origins as text, for the next run. */
-export function recordOrigins(groups: readonly (readonly HostSpec[])[], origins: Origins): string {
-  const recorded = groups
-    .flat()
-    .map((host) => [host.name, { machine: machineOf(host), ...origins[host.name] }]);
-  return JSON.stringify(Object.fromEntries(recorded));
-}
-
 /** A reinstalled host has another host key, and is another machine. */
-function machineOf({ address, ssh }: HostSpec): string {
-  return `${address} ${ssh.hostKey}`;
+function sameMachine(known: RecordedHost, { name, address, ssh }: HostSpec): boolean {
+  return known.name === name && known.address === address && (known.hostKey ?? ssh.hostKey) === ssh.hostKey;
 }

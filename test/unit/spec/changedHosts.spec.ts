@@ -1,5 +1,5 @@
 import { deepEqual } from "node:assert/strict";
-import { builtWith } from "../../../components/spec/changes";
+import { builtWith } from "../../../components/spec/record/builtWith";
 import { parseCluster } from "../../../components/spec/parse";
 import type { Role } from "../../../components/spec/types";
 import { goodConfig, problemsOf, rawHost, withHost, type RawConfig } from "./configs";

@@ -1,6 +1,6 @@
 import { deepEqual, equal, match } from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { builtWith } from "../../../components/spec/changes";
+import { builtWith } from "../../../components/spec/record/builtWith";
 import type { OwnCas } from "../../../components/spec/ownCas";
 import { parseCluster } from "../../../components/spec/parse";
 import { testCa } from "../loadbalancer/certificates";

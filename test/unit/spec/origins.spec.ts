@@ -1,5 +1,5 @@
 import { deepEqual, equal } from "node:assert/strict";
-import { builtWith } from "../../../components/spec/changes";
+import { builtWith } from "../../../components/spec/record/builtWith";
 import { oldestMaster } from "../../../components/spec/hosts/origins";
 import { parseCluster } from "../../../components/spec/parse";
 import { edited, goodConfig, rawHost, without } from "./configs";

@@ -1,0 +1,63 @@
+import { z } from "zod";
+import { settingsOf } from "../changes";
+import { ConfigError } from "../problems";
+import type { ClusterSpec } from "../types";
+import { fromFlat, toFlat } from "./flatRecord";
+import { FORMAT, recordSchema, type ClusterRecord } from "./record";
+
+/**
+ * The record of a running cluster as a stack stores it, in its output `builtWith`; the next run compares the config with it. Key `format`
+ * has the number of its format, and `record` the record in JSON, which {@link readRecord} reads. The other keys repeat it for earlier programs.
+ */
+export type BuiltWith = Readonly<Record<string, string>>;
+
+/** The record of a cluster, to be stored. Settings that `up` can't change stay as they were recorded, because the hosts have them. */
+export function builtWith(cluster: Omit<ClusterSpec, "warnings">, before: BuiltWith = {}): BuiltWith {
+  const { settings, adopted } = readRecord(before);
+  const { etcd, containerd, runc, cniPlugins, calico, kubeRouter } = cluster.versions;
+  const record: ClusterRecord = {
+    settings: { ...settingsOf(cluster), ...settings },
+    versions: { etcd, containerd, runc, cniPlugins, calico, kubeRouter },
+    hosts: Object.values(cluster.hosts)
+      .flat()
+      .map(({ name, address, role, ssh }) => {
+        const origin = cluster.origins[name];
+        return { name, address, role, ...(origin && { hostKey: ssh.hostKey, origin }) };
+      }),
+    adopted,
+  };
+  // Parsed, so that the keys have the same order in every run.
+  const text = JSON.stringify(recordSchema.parse(record));
+  return { ...before, ...toFlat(record), format: String(FORMAT), record: text };
+}
+
+/** Marks a record as that of a stack whose config has the keys of its cluster, by `ha adopt`. */
+export function asAdopted(stored: BuiltWith = {}): BuiltWith {
+  return { ...stored, adoptedKeys: "yes" };
+}
+
+/** Reads a stored record of any format up to this release's. @throws a ConfigError if it is newer, or damaged */
+export function readRecord(stored: BuiltWith): ClusterRecord {
+  const format = Number(stored["format"] ?? 0);
+  if (format > FORMAT)
+    throw unreadable(
+      `has format ${format}, and this release of ha-kubernetes knows formats up to ${FORMAT}`,
+      "install the release that ran the last pulumi up, or a later one",
+    );
+  try {
+    const flat = fromFlat(stored);
+    if (format === 0) return flat;
+    // Programs add the mark of `asAdopted` beside the record.
+    return { ...recordSchema.parse(JSON.parse(stored["record"] ?? "")), format, adopted: flat.adopted };
+  } catch (error) {
+    const reason = error instanceof z.ZodError ? z.prettifyError(error).replaceAll("\n", " ") : String(error);
+    throw unreadable(
+      `can't be read: ${reason}`,
+      "pass the output on as builtWith() gave it; if the state was edited, import its backup: pulumi stack import --file FILE",
+    );
+  }
+}
+
+function unreadable(message: string, cure: string): ConfigError {
+  return new ConfigError([{ path: "output builtWith", value: "", message, cure }], "the stack's state");
+}

@@ -1,0 +1,80 @@
+import { deepEqual, equal, match } from "node:assert/strict";
+import {
+  artifactManifest,
+  builtWith,
+  parseCluster,
+  readRecord,
+  type BuiltWith,
+} from "../../../components/spec";
+import { SETTINGS } from "../../../components/spec/changes";
+import { FORMAT, SETTING_KEYS } from "../../../components/spec/record/record";
+import { goodConfig, problemsOf } from "./configs";
+
+const BUNDLE = { source: "bundle", baseUrl: "https://files.example.com", manifestSha256: "5".repeat(64) };
+
+/** The stored record of a cluster that a release with other versions has built. */
+function withVersions(config: unknown, versions: object): BuiltWith {
+  const stored = builtWith(parseCluster(config));
+  const record = JSON.parse(stored["record"]!) as { versions: object };
+  return { ...stored, record: JSON.stringify({ ...record, versions: { ...record.versions, ...versions } }) };
+}
+
+describe("the record of a cluster", () => {
+  const stored = builtWith(parseCluster(goodConfig()));
+
+  it("has one setting for each of its keys", () => {
+    const keys = SETTINGS.flatMap(({ recorded }) => recorded?.[0] ?? []);
+    deepEqual(keys.toSorted(), SETTING_KEYS.toSorted());
+  });
+
+  it("is read with its format, settings and hosts", () => {
+    const { format, settings, hosts } = readRecord(stored);
+    deepEqual([format, settings["network.nodeCidrMaskSize"]], [FORMAT, "/24"]);
+    deepEqual(
+      hosts.map(({ name }) => name).sort(),
+      goodConfig()
+        .hosts.map(({ name }) => name)
+        .sort(),
+    );
+  });
+
+  it("is refused in a newer format", () => {
+    const [problem = ""] = problemsOf(goodConfig(), { builtWith: { ...stored, format: String(FORMAT + 1) } });
+    match(problem, new RegExp(`has format ${FORMAT + 1}.* up to ${FORMAT}`));
+  });
+
+  for (const record of ["", "{", "{}", '{"settings": {"name": 1}, "hosts": [], "adopted": false}'])
+    it(`is refused, and not taken for an empty one, if it is ${record || "empty"}`, () => {
+      match(problemsOf(goodConfig(), { builtWith: { ...stored, record } })[0] ?? "", /can't be read/);
+    });
+
+  it("keeps keys that a program has added", () => {
+    const next = builtWith(parseCluster(goodConfig()), { ...stored, team: "a", adoptedKeys: "yes" });
+    deepEqual([next["team"], readRecord(next).adopted], ["a", true]);
+  });
+});
+
+describe("a running cluster, after an update of the package", () => {
+  it("keeps its Kubernetes if the config names none", () => {
+    const before = builtWith(parseCluster(goodConfig({ kubernetesVersion: "1.35.8" })));
+    const { kubernetes, coredns } = parseCluster(goodConfig(), { builtWith: before }).versions;
+    deepEqual([kubernetes, coredns], ["1.35.8", "1.13.1"]);
+  });
+
+  it("keeps its etcd, container runtime and pod network, also in its next record", () => {
+    const config = goodConfig({ artifacts: BUNDLE, network: { cni: "kube-router" } });
+    const old = { etcd: "3.6.1", containerd: "2.2.0", kubeRouter: "2.0.0" };
+    const before = withVersions(config, old);
+    const cluster = parseCluster(config, { builtWith: before });
+    const installed = JSON.stringify(artifactManifest(cluster));
+    for (const text of ["etcd-v3.6.1-", "containerd-2.2.0-", "kube-router:v2.0.0"])
+      equal(installed.includes(text), true, text);
+    deepEqual(readRecord(builtWith(cluster, before)).versions, readRecord(before).versions);
+  });
+
+  it("is refused if the package can't install these versions", () => {
+    const before = withVersions(goodConfig(), { etcd: "3.6.1", calico: "3.30.0" });
+    const problems = problemsOf(goodConfig(), { builtWith: before }).join("\n");
+    match(problems, /\(calico\): 3\.30\.0 runs in the cluster[^]*\(etcd\): 3\.6\.1 runs in the cluster/);
+  });
+});
