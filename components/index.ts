@@ -20,5 +20,6 @@ export * from "./pki/clusterKeys";
 export * from "./pki/pki";
 export * from "./samples";
 export * from "./spec";
+export * from "./stack/clusterFromConfig";
 export * from "./storage";
 export * from "./workers/workers";

@@ -1,0 +1,114 @@
+import * as pulumi from "@pulumi/pulumi";
+import { accessTo, type Access } from "../access";
+import { HaCluster } from "../cluster";
+import type { HaClusterArgs } from "../clusterArgs";
+import { previewHosts } from "../controlplane/previewHosts";
+import { warnOfUnreachableHosts } from "../controlplane/unreachableHosts";
+import { withKeys } from "../pki/clusterKeys";
+import { parseCluster, type ParseOptions } from "../spec/parse";
+import { ConfigError } from "../spec/problems";
+import { asAdopted, builtWith, readRecord, type BuiltWith } from "../spec/record/builtWith";
+import type { ClusterSpec } from "../spec/types";
+import { StackConfig } from "./stackConfig";
+
+/** Arguments of {@link clusterFromConfig}. */
+export interface ClusterFromConfigArgs extends Pick<HaClusterArgs, "calicoChart" | "cephChart" | "nfsChart"> {
+  /** The cluster, if the program computes it; default: the key `ha-kubernetes:cluster` of the stack's config, which `ha adopt` needs. */
+  cluster?: unknown;
+}
+
+/** Outputs that the stack must export under these names. The next run and the command `ha` read them. */
+export interface ClusterOutputs
+  extends
+    Pick<HaCluster, "kubeconfig" | "endpoint" | "statsPassword">,
+    Partial<Pick<HaCluster, "grafanaPassword" | "backupRepositoryPassword">> {
+  /** Hosts and ssh key, for the command `ha`; secret. */
+  readonly access: pulumi.Output<Access>;
+  /** The record of the cluster, with which the next run compares the config. */
+  readonly builtWith: pulumi.Output<BuiltWith>;
+}
+
+/** Result of {@link clusterFromConfig}. */
+export interface StackCluster {
+  /** The component. Resources of the program go into the cluster by its `provider`. */
+  readonly cluster: HaCluster;
+  /** The checked config. */
+  readonly spec: ClusterSpec;
+  /** Outputs for the stack. */
+  readonly outputs: ClusterOutputs;
+}
+
+/**
+ * Builds the cluster of the running stack, with every guard: it compares the config with the record of the last `up`, refuses changes that
+ * would harm the running cluster, and reads CAs and secrets from the stack's config. A stack has one such cluster, and must export `outputs`.
+ */
+export async function clusterFromConfig(
+  { cluster: written, ...charts }: ClusterFromConfigArgs = {},
+  opts?: pulumi.ComponentResourceOptions,
+): Promise<StackCluster> {
+  const config = new StackConfig();
+  const { builtWith: before, access } = await earlierRun();
+  const ownCas = {
+    clusterCa: config.ownCa("clusterCa"),
+    frontProxyCa: config.ownCa("frontProxyCa"),
+    etcdCa: config.ownCa("etcdCa"),
+  };
+  const spec = checked(written ?? config.cluster(), { builtWith: before, ownCas });
+  const adopted = config.adoptedKeys(readRecord(before ?? {}).adopted);
+  const privateKey = config.privateKey(spec);
+  if (access) await previewHosts(spec, access.hosts, privateKey);
+  const warned = access && warnOfUnreachableHosts(spec, access.hosts, privateKey);
+  const cluster = new HaCluster(
+    spec.name,
+    {
+      ...charts,
+      cluster: spec,
+      privateKey,
+      ...(adopted && withKeys(adopted)),
+      ...Object.fromEntries(Object.entries(ownCas).filter(([, ca]) => ca !== undefined)),
+      secrets: config.secrets(spec),
+    },
+    opts,
+  );
+  // Only here, as the connections take up to ten seconds, in which Pulumi works already.
+  await warned;
+  const { kubeconfig, endpoint, statsPassword, grafanaPassword, backupRepositoryPassword } = cluster;
+  const outputs: ClusterOutputs = {
+    kubeconfig,
+    endpoint,
+    statsPassword,
+    ...(grafanaPassword && { grafanaPassword }),
+    ...(backupRepositoryPassword && { backupRepositoryPassword }),
+    access: pulumi.secret(
+      pulumi.all([cluster.clusterId, privateKey]).apply(([id, key]) => accessTo(spec, id, key)),
+    ),
+    // Recorded only after the checks have passed: until then every setting may still change.
+    builtWith: cluster.findings.apply(() => builtWith(spec, adopted ? asAdopted(before) : before)),
+  };
+  return { cluster, spec, outputs };
+}
+
+/** Record and hosts of this stack's cluster; undefined before its first complete `up`. */
+async function earlierRun(): Promise<{ builtWith?: BuiltWith; access?: Access }> {
+  const name = `${pulumi.getOrganization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
+  const stack = new pulumi.StackReference(name);
+  const output = async (key: string): Promise<unknown> => {
+    const details: { value?: unknown; secretValue?: unknown } = await stack.getOutputDetails(key);
+    return details.value ?? details.secretValue;
+  };
+  const [record, access] = await Promise.all([output("builtWith"), output("access")]);
+  return { builtWith: record as BuiltWith | undefined, access: access as Access | undefined };
+}
+
+/** Logs the config's warnings, and reports all of its errors at once, without a stack trace. */
+function checked(input: unknown, options: ParseOptions): ClusterSpec {
+  try {
+    const spec = parseCluster(input, options);
+    for (const { path, value, message, cure } of spec.warnings) {
+      void pulumi.log.warn(`${path} (${value}): ${message}. ${cure}`);
+    }
+    return spec;
+  } catch (error) {
+    throw error instanceof ConfigError ? new pulumi.RunError(error.message) : error;
+  }
+}

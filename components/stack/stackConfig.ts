@@ -1,0 +1,74 @@
+import * as pulumi from "@pulumi/pulumi";
+import type { ExistingCa } from "../pki/certificates";
+import type { ClusterKeys } from "../pki/clusterKeys";
+import { secretNames } from "../spec/secretNames";
+import type { ClusterSpec } from "../spec/types";
+
+/** Namespace of the package's keys in a stack's config, whatever the project is called. `ha` reads them there too. */
+const NAMESPACE = "ha-kubernetes";
+
+/** Secret config key in which `ha adopt` puts the keys of a running cluster whose Pulumi state was lost. */
+const ADOPTED_KEYS = "adoptedKeys";
+
+/** The package's keys in the config of the running stack. */
+export class StackConfig {
+  private readonly config = new pulumi.Config(NAMESPACE);
+
+  /** The cluster as the operator has written it. */
+  cluster(): unknown {
+    return this.config.requireObject("cluster");
+  }
+
+  /** The operator's own CA, if the config has one. */
+  ownCa(name: string): (ExistingCa & { certPem: string }) | undefined {
+    const keyPem = this.config.getSecret(`${name}Key`);
+    return keyPem && { certPem: this.config.require(`${name}Cert`), keyPem };
+  }
+
+  /** Keys of the running cluster that this stack has adopted, if any. @param adopted whether an earlier run had them */
+  adoptedKeys(adopted: boolean): pulumi.Output<ClusterKeys> | undefined {
+    const keys = this.config.getSecretObject<ClusterKeys>(ADOPTED_KEYS);
+    if (keys === undefined && adopted)
+      throw new pulumi.RunError(
+        `the secret ${ADOPTED_KEYS} is gone from the stack's config: without the cluster's keys, up would build a new cluster. ` +
+          "Next: ha adopt",
+      );
+    return keys;
+  }
+
+  /** Private ssh key from the secret that the cluster names. */
+  privateKey({ sshPrivateKeySecret: name }: ClusterSpec): pulumi.Output<string> | undefined {
+    if (name === undefined) return undefined;
+    const key = this.config.getSecret(name);
+    if (key === undefined)
+      missing(
+        `ssh.privateKey names the secret ${name}, which the stack does not have. Next: ${setSecret(name)} < KEYFILE`,
+      );
+    return key;
+  }
+
+  /** Values of the secrets that the cluster names, by key. One error lists all missing ones. */
+  secrets(cluster: ClusterSpec): Record<string, pulumi.Output<string>> {
+    const named = [...secretNames(cluster)];
+    const absent = named.filter(([name]) => this.config.getSecret(name) === undefined);
+    if (absent.length > 0)
+      missing(
+        `secrets that the config names are not in the stack: ${absent.map(([name, place]) => `${name} (${place})`).join(", ")}. ` +
+          `Next: ${absent.map(([name]) => setSecret(name)).join("; ")}`,
+      );
+    return Object.fromEntries(
+      named.map(([name]) => [name, this.config.getSecret(name) ?? pulumi.secret("")]),
+    );
+  }
+}
+
+/** A missing secret ends an `up`. A preview, such as that of a pull request, runs without secrets. */
+function missing(problem: string): void {
+  if (!pulumi.runtime.isDryRun()) throw new pulumi.RunError(problem);
+  void pulumi.log.warn(problem);
+}
+
+/** The command that sets a secret. Pulumi puts a key without a namespace into that of the project. */
+function setSecret(name: string): string {
+  return `pulumi config set --secret ${pulumi.getProject() === NAMESPACE ? "" : `${NAMESPACE}:`}${name}`;
+}
