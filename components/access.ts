@@ -9,7 +9,7 @@ export interface Access {
   readonly topology: ClusterSpec["topology"];
   /** Address of the API for clients. */
   readonly endpoint: Pick<ClusterSpec["endpoint"], "address" | "port" | "dnsName">;
-  /** Random id of the cluster; every host has it noted. */
+  /** Id of the cluster; every host has it noted. */
   readonly clusterId: string;
   /** All hosts, with their pinned host keys and jump hosts. */
   readonly hosts: readonly HostSpec[];

@@ -12,7 +12,7 @@ import type { ClusterSpec, HostSpec } from "./spec/types";
 export class HaCluster extends pulumi.ComponentResource {
   /** kubeconfig of the administrator, through the endpoint; secret. */
   readonly kubeconfig: pulumi.Output<string>;
-  /** Random id of the cluster, by which hosts and backups tell it from others. */
+  /** Id of the cluster, by which hosts and backups tell it from others. */
   readonly clusterId: pulumi.Output<string>;
   /** Address of the API. */
   readonly endpoint: pulumi.Output<string>;

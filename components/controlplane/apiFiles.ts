@@ -91,7 +91,8 @@ export const AUDIT_POLICY = stringify({
 
 /**
  * Encrypts Secrets in etcd with XSalsa20-Poly1305. Each key is 32 random bytes in base64: the first one encrypts, all decrypt. An encrypted
- * Secret holds the name of its key, so the name is derived from the key and not from its position in the list.
+ * Secret holds the name of its key, so the name is derived from the key and not from its position in the list. Format 1 called its
+ * only key "key1", so each key also decrypts under that name (see `keep_key_name` in scripts/keys.sh).
  */
 export function encryptionConfig(keys: readonly string[]): string {
   return stringify({
@@ -102,6 +103,7 @@ export function encryptionConfig(keys: readonly string[]): string {
         resources: ["secrets"],
         providers: [
           { secretbox: { keys: keys.map((secret) => ({ name: keyName(secret), secret })) } },
+          ...keys.map((secret) => ({ secretbox: { keys: [{ name: "key1", secret }] } })),
           { identity: {} },
         ],
       },

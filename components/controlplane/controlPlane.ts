@@ -2,7 +2,7 @@ import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import { BACKUP_SCRIPT, backupFiles, backupParameters, backupSecrets, backupVariables } from "../etcd/backup";
-import { etcdEndpoints, MEMBER_SCRIPTS, STACKED_ETCDCTL_ENV } from "../etcd/config";
+import { etcdEndpoints, IDENTITY_SCRIPT, MEMBER_SCRIPTS, STACKED_ETCDCTL_ENV } from "../etcd/config";
 import { firewallFiles, HostGroup, scriptOfRole, shellFile } from "../host";
 import { nodeFiles } from "../node/files";
 import { nodeLabels } from "../node/labels";
@@ -60,6 +60,7 @@ export class ControlPlane extends HostGroup {
       // etcd takes one new member at a time. Masters of a living cluster take turns by a Lease (node/scripts/lease.sh).
       rollout: { order: cluster.topology === "stacked" ? "one by one" : "first alone" },
       after: args.after,
+      formerNames: { stage: "prepare", apply: "kubeadm" },
       stage: () => ({ parameters: { cluster: pki.clusterId, ...certificates } }),
       apply: (host) => ({
         parameters: {
@@ -113,6 +114,8 @@ function masterScript(name: string, cluster: ClusterSpec, parent: pulumi.Resourc
         ...NODE_SCRIPTS,
         BACKUP_SCRIPT,
         ...(cluster.topology === "stacked" ? MEMBER_SCRIPTS : []),
+        IDENTITY_SCRIPT,
+        join(scripts, "keys.sh"),
         join(scripts, "api.sh"),
         join(scripts, "stacked.sh"),
         join(scripts, "dns.sh"),

@@ -14,6 +14,9 @@ export const MEMBER_SCRIPTS = ["snapshot", "restore", "members", "join"].map((na
   join(__dirname, `scripts/${name}.sh`),
 );
 
+/** Shell file that tells whether data of etcd is this cluster's. */
+export const IDENTITY_SCRIPT = join(__dirname, "scripts/identity.sh");
+
 /** Client addresses of the members of external etcd. */
 export function etcdEndpoints({ hosts }: Pick<ClusterSpec, "hosts">): string[] {
   return hosts.etcd.map(({ address }) => `https://${address}:2379`);

@@ -6,7 +6,15 @@ import type { Pki } from "../pki/pki";
 import type { ScrapeTarget } from "../spec/scrapeTarget";
 import type { ClusterSpec, HostSpec } from "../spec/types";
 import { BACKUP_SCRIPT, backupFiles, backupParameters, backupSecrets, backupVariables } from "./backup";
-import { ETCDCTL_ENV, ETCD_PKI, ETCD_UNIT, MEMBER_SCRIPTS, etcdConfig, etcdEndpoints } from "./config";
+import {
+  ETCDCTL_ENV,
+  ETCD_PKI,
+  ETCD_UNIT,
+  IDENTITY_SCRIPT,
+  MEMBER_SCRIPTS,
+  etcdConfig,
+  etcdEndpoints,
+} from "./config";
 import { ETCD_METRICS_PORT, NODE_EXPORTER_PORT } from "../spec/wellKnown";
 
 /** Arguments of {@link EtcdCluster}. */
@@ -53,7 +61,7 @@ export class EtcdCluster extends HostGroup {
           ...backupFiles(cluster, "etcd"),
           ...firewallFiles(cluster, { ports: [ETCD_METRICS_PORT, NODE_EXPORTER_PORT] }),
         },
-        shell: [BACKUP_SCRIPT, ...MEMBER_SCRIPTS, join(__dirname, "scripts/etcd.sh")],
+        shell: [BACKUP_SCRIPT, ...MEMBER_SCRIPTS, IDENTITY_SCRIPT, join(__dirname, "scripts/etcd.sh")],
       },
       this,
     );
@@ -71,6 +79,7 @@ export class EtcdCluster extends HostGroup {
       privateKey: args.privateKey,
       script,
       rollout: { order: "one by one", afterAllStaged: true },
+      formerNames: { stage: "install", apply: "health" },
       stage: phase,
       apply: phase,
     }).applied;

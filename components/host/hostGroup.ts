@@ -18,6 +18,8 @@ export interface GroupArgs {
   rollout: Rollout;
   /** Resources that must be ready before any host's phase `apply`; none by default. */
   after?: Resources;
+  /** Names that the two phases had in stacks of format 1; none by default. */
+  formerNames?: { readonly stage: string; readonly apply: string };
   /** Parameters and secrets of a host's phase `stage`. */
   stage: (host: HostSpec) => PhaseArgs;
   /** Parameters and secrets of a host's phase `apply`. */
@@ -52,10 +54,14 @@ export abstract class HostGroup extends pulumi.ComponentResource {
         { host, privateKey: args.privateKey, script: args.script },
         { parent: this },
       );
+    const { stage: formerStage, apply: formerApply } = args.formerNames ?? {};
     // Only the phase whose deletion would wipe the host. Pulumi forgets the others without a call.
-    for (const remote of (args.lost ?? []).map(remoteHost)) remote.phase("stage");
+    for (const remote of (args.lost ?? []).map(remoteHost))
+      remote.phase("stage", { formerName: formerStage });
     const remotes = args.hosts.map(remoteHost);
-    const staged = remotes.map((remote) => remote.phase("stage", args.stage(remote.host)));
+    const staged = remotes.map((remote) =>
+      remote.phase("stage", { ...args.stage(remote.host), formerName: formerStage }),
+    );
     const applied: pulumi.Resource[] = [];
     for (const [index, before] of predecessors(remotes.length, args.rollout).entries()) {
       const remote = remotes[index] as RemoteHost;
@@ -65,7 +71,7 @@ export abstract class HostGroup extends pulumi.ComponentResource {
       ];
       const { after = [] } = args;
       const all = after instanceof Promise ? after.then((others) => [...own, ...others]) : [...own, ...after];
-      applied.push(remote.phase("apply", args.apply(remote.host), all));
+      applied.push(remote.phase("apply", { ...args.apply(remote.host), formerName: formerApply }, all));
     }
     return { staged, applied };
   }

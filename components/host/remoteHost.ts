@@ -21,6 +21,8 @@ export interface PhaseArgs {
   parameters?: Record<string, pulumi.Input<string>>;
   /** Secret files by their path on the host, sent by stdin only; written with mode 0600. */
   secrets?: Record<string, pulumi.Input<string>>;
+  /** Name of this phase in an earlier release. Its resource is taken over, as deleting it may wipe the host. */
+  formerName?: string;
 }
 
 /** Resources to wait for; a promise, if they are registered later. */
@@ -97,6 +99,7 @@ export class RemoteHost extends pulumi.ComponentResource {
           after instanceof Promise
             ? after.then<pulumi.Input<pulumi.Resource>[]>(dependencies)
             : dependencies(after),
+        ...(args.formerName !== undefined && { aliases: [{ name: `${this.hostName}-${args.formerName}` }] }),
         ...this.options,
       },
     );

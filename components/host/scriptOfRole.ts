@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import type * as pulumi from "@pulumi/pulumi";
 import { artifactBase, artifactManifest } from "../spec/artifacts";
+import { FORMAT } from "../spec/record/record";
 import type { ClusterSpec, Role } from "../spec/types";
 import { FIREWALL_RULES } from "./firewall";
 import { metricsFiles } from "./metrics";
@@ -20,9 +21,15 @@ export interface RoleArgs {
 export const LIBRARY = join(__dirname, "scripts/lib.sh");
 
 /** Shell files that the script of every role has. */
-const COMMON = ["preflight.sh", "artifacts.sh", "packages.sh", "firewall.sh", "metrics.sh", "wipe.sh"].map(
-  (file) => join(__dirname, "scripts", file),
-);
+const COMMON = [
+  "format.sh",
+  "preflight.sh",
+  "artifacts.sh",
+  "packages.sh",
+  "firewall.sh",
+  "metrics.sh",
+  "wipe.sh",
+].map((file) => join(__dirname, "scripts", file));
 
 /** Architectures as `uname -m` prints them. */
 const MACHINE = { amd64: "x86_64", arm64: "aarch64" } as const;
@@ -40,6 +47,7 @@ export function scriptOfRole(
     {
       role: args.role,
       variables: {
+        FORMAT: String(FORMAT),
         MACHINE: MACHINE[cluster.architecture],
         ARTIFACT_BASE: artifactBase(cluster.artifacts),
         MANIFEST_SHA256: cluster.artifacts.manifestSha256 ?? "",

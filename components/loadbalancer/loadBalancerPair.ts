@@ -96,6 +96,7 @@ export class LoadBalancerPair extends HostGroup {
       script: pairScript(`${name}-script`, args.cluster, this),
       rollout: { order: "one by one" },
       ...(args.changeAfter && { after: args.changeAfter }),
+      formerNames: { stage: "prepare", apply: "install" },
       stage: phase,
       apply: phase,
     });

@@ -1,4 +1,5 @@
 import { noteOfNode } from "../spec/changes";
+import { FLAT_KEYS } from "../spec/record/flatRecord";
 import type { ClusterSpec } from "../spec/types";
 
 /** Embedded files that masters and workers share, by name. */
@@ -10,6 +11,9 @@ export function nodeFiles(cluster: ClusterSpec): Record<string, string> {
     "kubelet.service": KUBELET_UNIT,
     "10-kubeadm.conf": KUBELET_DROP_IN,
     built: noteOfNode(cluster),
+    "flat-keys": Object.entries(FLAT_KEYS)
+      .map(([key, flat]) => `${flat}\t${key}`)
+      .join("\n"),
     ...(cluster.artifacts.registryMirror && { "hosts.toml": mirrorConfig(cluster.artifacts.registryMirror) }),
   };
 }

@@ -1,5 +1,4 @@
 import * as pulumi from "@pulumi/pulumi";
-import * as random from "@pulumi/random";
 import type { ClusterSpec, HostSpec } from "../spec/types";
 import {
   certificateAuthority,
@@ -10,6 +9,7 @@ import {
   type KeyPair,
   type RenewedPair,
 } from "./certificates";
+import { clusterIdOf } from "./clusterId";
 import { kubeconfig } from "./kubeconfig";
 
 /** User name in the joiner's certificate, with which a worker creates and revokes the token for its own join. */
@@ -55,7 +55,7 @@ export class Pki extends pulumi.ComponentResource {
   readonly joiner: KeyPair;
   /** kubeconfig of the cluster's administrator, through the endpoint. */
   readonly kubeconfig: pulumi.Output<string>;
-  /** Random id of the cluster, by which hosts and backups tell it from others; a new CA does not change it. */
+  /** Id of the cluster, by which hosts and backups tell it from others; a new CA does not change it. */
   readonly clusterId: pulumi.Output<string>;
   private readonly members: ReadonlyMap<string, EtcdMemberCertificates>;
 
@@ -85,7 +85,12 @@ export class Pki extends pulumi.ComponentResource {
     this.members = new Map(cluster.hosts.etcd.map((host) => [host.name, this.issueMember(name, host)]));
 
     this.kubeconfig = kubeconfig(cluster, this.clusterCa.trusted, admin);
-    this.clusterId = pulumi.output(args.clusterId ?? newClusterId(`${name}-cluster-id`, this));
+    const identity = {
+      caPem: this.clusterCa.signer.certPem,
+      ownCa: args.clusterCa !== undefined,
+      format: cluster.recordFormat,
+    };
+    this.clusterId = pulumi.output(args.clusterId ?? clusterIdOf(`${name}-cluster-id`, identity, this));
     this.registerOutputs({ clusterId: this.clusterId });
   }
 
@@ -112,9 +117,4 @@ export class Pki extends pulumi.ComponentResource {
       );
     return { server: make("server"), peer: make("peer") };
   }
-}
-
-/** Random id of 16 letters and digits (95 bits), so that no two clusters in one remote store have the same id. */
-function newClusterId(name: string, parent: pulumi.Resource): pulumi.Output<string> {
-  return new random.RandomString(name, { length: 16, special: false }, { parent }).result;
 }

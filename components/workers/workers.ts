@@ -60,6 +60,7 @@ export class Workers extends HostGroup {
       // too, but then each added or removed worker would change other workers in the state.
       rollout: { order: "together" },
       after: args.joinAfter,
+      formerNames: { stage: "prepare", apply: "join" },
       stage: () => ({ parameters: { cluster: pki.clusterId } }),
       apply: (host) => ({
         parameters: { labels: nodeLabels(host) },

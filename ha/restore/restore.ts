@@ -156,9 +156,9 @@ function lock(member: Remote): Promise<void> {
   });
 }
 
-/** A line of a PEM certificate that identifies it: the last full line, which is part of the signature. */
+/** The last full line of a PEM certificate, as `ca_line` prints it. It identifies the cluster of a snapshot that has no id. */
 function lineOf(certificate: string): string {
-  const line = certificate.split("\n").findLast((text) => text.length === 64);
+  const line = certificate.split(/\r?\n/).findLast((text) => text.length === 64);
   if (line === undefined) throw new Error("the CA in the kubeconfig is not a PEM certificate");
   return line;
 }

@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { text } from "node:stream/consumers";
 import type { Access } from "../../components/access";
 import { parseCluster } from "../../components/spec/parse";
+import { readRecord, type BuiltWith } from "../../components/spec/record/builtWith";
 import type { ClusterSpec, HostSpec } from "../../components/spec/types";
 
 /** The outputs of a stack that the commands use. */
@@ -48,10 +49,17 @@ async function stackOutputs({ stack }: StackSelection): Promise<Outputs> {
       errors,
       "run ha in the folder of Pulumi.yaml, or select the stack by --stack NAME; pulumi stack ls lists all",
     );
-  const { access, kubeconfig = "" } = JSON.parse(output) as Partial<Outputs>;
+  const {
+    access,
+    kubeconfig = "",
+    builtWith = {},
+  } = JSON.parse(output) as Partial<Outputs & { builtWith: BuiltWith }>;
+  // Refuses the stack of a later release, whose scripts on the hosts may expect other calls.
+  readRecord(builtWith);
   if (access === undefined)
     throw new Error(
-      "the stack has no output with its hosts: there was no successful pulumi up yet. Next: pulumi up",
+      "the stack has no output with its hosts: there was no successful pulumi up with this release yet, " +
+        "or the program does not export the outputs of clusterFromConfig. Next: pulumi up",
     );
   return { access, kubeconfig };
 }

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { CANARY, record, type StackOutputs } from "./support/engine";
-import type { Access, ClusterKeys } from "../../components";
+import { builtWith as recordOf, parseCluster, type Access, type ClusterKeys } from "../../components";
 import { testCa } from "../unit/loadbalancer/certificates";
 import { need } from "../unit/support/programs";
 import { written, type StackName, type Written } from "./support/stacks";
@@ -14,9 +14,6 @@ import { inClear, secretIn, text } from "./support/wire";
 
 const load = createRequire(__filename);
 const PROGRAM = join(__dirname, "..", "..", "index.ts");
-
-/** Where the program records the CA of etcd. */
-const ETCD_CA = "ha-kubernetes:etcdCaCert (with etcdCaKey)";
 
 interface Exports {
   kubeconfig: pulumi.Output<string>;
@@ -91,7 +88,7 @@ describe("program of a stack", () => {
       endpoint: { address: "192.168.10.100", port: 6443, dnsName: "k8s-api.example.com" },
       sshPrivateKey: `${CANARY}-ssh`,
     });
-    assert.equal(clusterId, "id-medium-pki-cluster-id");
+    assert.match(clusterId, /^[0-9a-f]{16}$/);
     const declared = written("medium").hosts.map(({ name }) => name);
     assert.deepEqual(new Set(hosts.map(({ name }) => name)), new Set(declared));
     assert.ok(hosts.every(({ ssh }) => ssh.hostKey.startsWith("ssh-ed25519 ")));
@@ -141,9 +138,14 @@ describe("program of a stack", () => {
 
     it("accepts any after the cluster was destroyed, and for a cluster that was built before CAs were recorded", async () => {
       await program("small", undefined, other, {});
-      const { [ETCD_CA]: recorded, ...earlier } = await builtWith(own);
-      assert.ok(recorded);
+      const earlier = recordOf(parseCluster(written("small")));
       await program("small", undefined, own, { builtWith: earlier });
+    });
+
+    it("gives a new cluster a random id, as other clusters may have this CA too", async () => {
+      const shared = { clusterCaKey: own["etcdCaKey"]!, clusterCaCert: own["etcdCaCert"]! };
+      const { exports } = await program("small", undefined, shared);
+      assert.equal((await value(exports.access)).clusterId, "id-dev-pki-cluster-id");
     });
   });
 

@@ -50,10 +50,13 @@ no_other_cluster() {
     "the masters were reinstalled before their first build ended" "to begin with an empty cluster: pulumi destroy, then pulumi up"
 }
 
-# etcd_is_ours: true if the data in external etcd is of a cluster with this CA, which is in the ConfigMap kube-root-ca.crt of each namespace.
+# etcd_is_ours: true if the data in external etcd is this cluster's.
 etcd_is_ours() {
-  local name=/registry/configmaps/kube-system/kube-root-ca.crt
-  etcd_range "{\"key\":\"$(printf %s "$name" | base64 -w0)\"}" value | base64 -d | grep -aqF -e "$(sed -n 3p "$PKI/ca.crt")"
+  local name objects=$LOG_DIR/identity
+  for name in ha-kubernetes kube-root-ca.crt; do
+    etcd_range "{\"key\":\"$(printf %s "/registry/configmaps/kube-system/$name" | base64 -w0)\"}" value | base64 -d
+  done >"$objects"
+  data_is_ours "$objects" "$(ca_line "$PKI/ca.crt")"
 }
 
 # etcd_range REQUEST FIELD: sends a range request to external etcd and prints one field of the answer.
@@ -81,10 +84,11 @@ admit_when_ready() {
   own_kubectl -n ha-kubernetes delete lease "removed-${param[host]}" --ignore-not-found || true
 }
 
-# cluster_objects: the joiner's rights, and the changes of kubeadm's CoreDNS. To validate them, kubectl would read the schema of all objects, which
+# cluster_objects: the joiner's rights, the cluster's id, and the changes of kubeadm's CoreDNS. To validate them, kubectl would read the schema of all objects, which
 # takes a new API server seconds to make.
 cluster_objects() {
   embedded bootstrap.yaml | own_kubectl apply --validate=false -f -
+  own_kubectl -n kube-system patch configmap ha-kubernetes --patch "{\"data\": {\"id\": \"$(cluster_mark)\"}}"
   own_kubectl -n kube-system patch deployment coredns --patch "$(embedded coredns.yaml)"
 }
 

@@ -24,7 +24,10 @@ phase_apply() {
   fetch_manifest
   # First, as the cluster's keys may have changed since this master was removed.
   node_rejoin
-  ! node_is_built || same_keys
+  if node_is_built; then
+    same_keys
+    keep_key_name
+  fi
   write_secrets
   step "files" master_files
   step "firewall" host_firewall
@@ -70,6 +73,8 @@ master_update() {
   if node_changed || api_changed || certificates_due; then
     # A master whose API server does not answer needs no turn: its restart disturbs no client, and may repair it.
     if retry 30 1 master_answers; then
+      # A cluster of format 1 lacks the namespace of the Leases.
+      own_kubectl get namespace ha-kubernetes || step "cluster objects" cluster_objects
       step "turn" lease_take restart-master 1
       step "other masters" retry 300 2 others_answer || die \
         "this master has to restart, and no other API server is ready to serve meanwhile" "the other masters are down" \
@@ -109,16 +114,6 @@ node_kubectl() {
 # between the load balancers.
 own_kubectl() {
   kubectl --kubeconfig "$ADMIN" --server "https://${param[address]}:6443" "$@"
-}
-
-# same_keys: ends with an error if the stack has other keys than this master: the API server could not read the cluster's Secrets, and would
-# refuse all tokens. Of the keys that encrypt Secrets it compares the first one, with which new Secrets are written.
-same_keys() {
-  local key
-  for key in "$(cat "$PKI/sa.key")" "$(sed -n '/ secret: /{s/.* secret: //p;q}' /etc/kubernetes/ha/encryption.yaml)"; do
-    [[ $secrets == *"$key"* ]] || die "the stack has other keys than this master" \
-      "the state of the stack that built this cluster is lost, and this stack is new" "ha adopt, then pulumi up again"
-  done
 }
 
 phase_wipe() {

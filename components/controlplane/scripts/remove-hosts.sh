@@ -14,8 +14,8 @@ leaving=()
 # Runs before any node joins, so that the pods and volumes of dead hosts don't wait for their replacements. Parameters: `members`, the addresses
 # of hosts with a member of etcd; `lost`, the names of hosts that are dead for good.
 phase_remove_lost() {
-  # Phase `remove` does this work if all masters are new, or if this `up` has yet to repair the API.
-  [ -e "$STATE_DIR/built" ] && retry 5 1 noted_nodes >/dev/null || return 0
+  # Phase `remove` does this work if all masters are new, or if this `up` has yet to repair the API or to give a cluster of format 1 the namespace.
+  [ -e "$STATE_DIR/built" ] && retry 5 1 api_kubectl get namespace ha-kubernetes >/dev/null || return 0
   # That phase also removes nodes that don't become empty: the driver that detaches their volumes may need a new worker to run on.
   remove_lost_nodes
 }

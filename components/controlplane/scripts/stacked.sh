@@ -26,7 +26,7 @@ stacked_snapshot() {
     return
     ;;
   esac
-  snapshot_fits "$snapshot" "$(sed -n 3p "$PKI/ca.crt")"
+  snapshot_fits "$snapshot" "$(ca_line "$PKI/ca.crt")"
 }
 
 # stacked_begin: makes the first member's data, before kubeadm starts it with "initial-cluster-state: existing". With that setting a member that

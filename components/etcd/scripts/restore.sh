@@ -149,7 +149,7 @@ phase_restore_check() {
 }
 
 # snapshot_fits FILE CA: prints etcdutl's status of a snapshot; ends with an error if the file is damaged, of another cluster or of a newer etcd.
-# CA: a line of the certificate of the cluster's CA.
+# CA: as for data_is_ours.
 snapshot_fits() {
   local file=$1 status theirs ours
   snapshot_whole "$file" || die "the snapshot $file is damaged or cut: its checksum does not fit" \
@@ -162,8 +162,7 @@ snapshot_fits() {
   [ "$(printf '%s\n' "$theirs" "$ours" | sort -V | tail -n 1)" = "$ours" ] || die \
     "the snapshot was made by etcd $theirs, this host has $ours" "etcd was downgraded since" \
     "take an older snapshot, or upgrade etcd first"
-  # Each namespace has the CA in its ConfigMap kube-root-ca.crt. -z splits the file at zero bytes, into lines that fit into memory.
-  grep -zqaF -e "$2" "$file" || die "the snapshot $file belongs to another cluster: this one's CA is not in it" \
+  data_is_ours "$file" "$2" || die "the snapshot $file belongs to another cluster: it does not have this one's id" \
     "a file of another stack" "look at the stack's name and the snapshots of this cluster: ha restore --dry-run"
   echo "$status"
 }

@@ -47,6 +47,8 @@ main() {
   echo "== $(date -Is) $phase"
   trap 'failed=$BASH_COMMAND' ERR
   trap 'finish $?' EXIT
+  # The scripts of checks and removals keep no notes.
+  [ "$(type -t host_format)" != function ] || host_format
   note_name "$phase"
   "phase_$phase"
   complete=yes

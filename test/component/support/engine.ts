@@ -4,6 +4,7 @@ import type {
   RegisterResourceOutputsRequest,
   RegisterResourceRequest,
 } from "@pulumi/pulumi/proto/resource_pb";
+import { Struct } from "google-protobuf/google/protobuf/struct_pb";
 
 // mocha sets this to Infinity, but the SDK creates a stack trace for each of its promises.
 Error.stackTraceLimit = 10;
@@ -31,6 +32,8 @@ export interface RegisteredResource {
     readonly deletedWith: string;
     /** URNs of earlier parents, from its aliases. */
     readonly formerParents: readonly string[];
+    /** Earlier names, from its aliases. */
+    readonly formerNames: readonly string[];
   };
 }
 
@@ -66,15 +69,28 @@ let last: Promise<unknown> = Promise.resolve();
 /** Outputs of a stack's last update, which a program reads by a StackReference. */
 export type StackOutputs = Readonly<Record<string, unknown>>;
 
+/** Finds the inputs with which a resource is in the stack's state. */
+type StoredInputs = (type: string, name: string) => Record<string, Wire> | undefined;
+
 /** Runs a program with mocks and returns the resources that it registers. Concurrent calls run one after the other. */
-export function record(program: () => unknown, preview = false, before: StackOutputs = {}): Promise<Run> {
-  const run = last.then(() => recordNow(program, preview, before));
+export function record(
+  program: () => unknown,
+  preview = false,
+  before: StackOutputs = {},
+  stored: StoredInputs = () => undefined,
+): Promise<Run> {
+  const run = last.then(() => recordNow(program, preview, before, stored));
   last = run.catch(() => undefined);
   return run;
 }
 
 /** Mocks are global to the process, so only one program can run at a time. */
-async function recordNow(program: () => unknown, preview: boolean, before: StackOutputs): Promise<Run> {
+async function recordNow(
+  program: () => unknown,
+  preview: boolean,
+  before: StackOutputs,
+  stored: StoredInputs,
+): Promise<Run> {
   let current: RegisterResourceRequest | undefined;
   const registered = new Map<string, RegisteredResource>();
   await pulumi.runtime.setMocks(
@@ -99,6 +115,7 @@ async function recordNow(program: () => unknown, preview: boolean, before: Stack
   // Pulumi's mocks don't get dependencies, parents and marks of secrets, so they are read from the requests.
   monitor.registerResource = (request, done) => {
     current = request;
+    keepIgnored(request, stored(request.getType(), request.getName()));
     return registerResource.call(monitor, request, (error, response) => {
       if (response) registered.set(response.getUrn(), resourceOf(request, response.getUrn()));
       done(error, response);
@@ -119,6 +136,16 @@ async function recordNow(program: () => unknown, preview: boolean, before: Stack
     Error.stackTraceLimit = stackTraceLimit;
   }
   return new Run([...registered.values()]);
+}
+
+/** Puts the stored values in place of the inputs that a resource names in `ignoreChanges`, as the engine does. */
+function keepIgnored(request: RegisterResourceRequest, stored: Record<string, Wire> | undefined): void {
+  const ignored = request.getIgnorechangesList();
+  const inputs = request.getObject();
+  if (!stored || !inputs || ignored.length === 0) return;
+  const kept = Object.entries(stored).filter(([key]) => ignored.includes(key));
+  const others = Object.entries(inputs.toJavaScript()).filter(([key]) => !ignored.includes(key));
+  request.setObject(Struct.fromJavaScript(Object.fromEntries([...others, ...kept])));
 }
 
 type Done<T> = (error: Error | null, response: T | undefined) => void;
@@ -151,6 +178,7 @@ function resourceOf(request: RegisterResourceRequest, urn: string): RegisteredRe
       triggers: request.getReplacementTrigger() !== undefined,
       retainOnDelete: request.getRetainondelete() === true,
       deletedWith: request.getDeletedwith(),
+      formerNames: request.getAliasesList().flatMap((alias) => alias.getSpec()?.getName() || []),
       formerParents: request.getAliasesList().map((alias) => alias.getSpec()?.getParenturn() ?? ""),
     },
   };

@@ -42,7 +42,7 @@ describe("files of the API server", () => {
       const { resources } = parse(encryptionConfig(given)) as { resources: [Resource] };
       const [{ resources: kinds, providers }] = resources;
       assert.deepEqual(kinds, ["secrets"]);
-      assert.deepEqual(providers[1], { identity: {} });
+      assert.deepEqual(providers.at(-1), { identity: {} });
       return providers[0]?.secretbox?.keys ?? [];
     };
     assert.deepEqual(

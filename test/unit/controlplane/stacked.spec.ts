@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { render, TestHost } from "../host/testHost";
 
-const CA = "-----BEGIN CERTIFICATE-----\nMIIBeTCCAR+gAwIB\nZXRlcyBjbHVzdGVy\n-----END CERTIFICATE-----\n";
+const CA = `-----BEGIN CERTIFICATE-----\n${"MIIBeTCCAR+gAwIB".repeat(4)}\nZXRlcyBjbHVzdGVy\n-----END CERTIFICATE-----\n`;
 const BEGIN_WITH = "/var/lib/ha-kubernetes/begin-with";
 
 describe("the first master of a stacked cluster, before etcd has data", () => {

@@ -28,6 +28,7 @@ describe("a member of etcd that goes back to a snapshot", function () {
   TestHost.each((made) => {
     host = made;
     for (const name of ["etcd", "etcdctl", "etcdutl"]) host.fake(name, `exec ${tools}/${name} "$@"`);
+    host.write("/var/lib/ha-kubernetes/cluster", "ours\n");
     host.write("/var/snapshot.db", "");
     writeFileSync(host.at("/var/snapshot.db"), snapshot);
   });
@@ -36,7 +37,7 @@ describe("a member of etcd that goes back to a snapshot", function () {
     host.run(
       {
         phase: `member_stop() { :; }; member_start() { :; }; member_owner() { echo root:root; }\n${before}\nphase_${name}`,
-        shell: ["etcd/scripts/snapshot.sh", "etcd/scripts/restore.sh"],
+        shell: ["etcd/scripts/snapshot.sh", "etcd/scripts/identity.sh", "etcd/scripts/restore.sh"],
       },
       Object.entries({ file: "/var/snapshot.db", ...parameters }).map(([key, value]) => `${key}=${value}`),
     );

@@ -1,0 +1,29 @@
+#!/usr/bin/env bash
+# shellcheck disable=SC2154
+set -euo pipefail
+
+# host_format: brings this host's notes to the format of this script, or ends with an error if a later release has written them. `main` calls
+# it before every phase. Formats 1 and 2 have no file `format`.
+host_format() {
+  local noted
+  noted=$(cat "$STATE_DIR/format" 2>/dev/null) || noted=2
+  [[ $noted =~ ^[0-9]+$ ]] || die "$STATE_DIR/format holds no number" "it was edited, or the disk failed" "delete the file, then run the command again"
+  [ "$noted" -le "$FORMAT" ] || die "the notes on this host have format $noted, and this release of ha-kubernetes knows formats up to $FORMAT" \
+    "a later release has run on this cluster" "install that release, then pulumi up again"
+  [ "$noted" -lt "$FORMAT" ] || return 0
+  [ "$noted" -ge 3 ] || notes_to_format_3
+  echo "$FORMAT" | put_file "$STATE_DIR/format" 0644
+}
+
+# notes_to_format_3: gives the settings of a node their stable keys, by the embedded lines "OLD<tab>NEW", and deletes notes that only format 1 read.
+notes_to_format_3() {
+  local settings
+  if [ -e "$STATE_DIR/built" ]; then
+    settings=$(embedded flat-keys | awk -F'\t' -v OFS='\t' '
+      NR == FNR { key[$1] = $2; next }
+      $1 in key { $1 = key[$1] }
+      $1 !~ /^hosts /' - "$STATE_DIR/built")
+    printf '%s\n' "$settings" | put_file "$STATE_DIR/built" 0644
+  fi
+  rm -f "$STATE_DIR"/{master,worker}
+}

@@ -1,0 +1,88 @@
+/** Today's program on the state that each release left. test/lab/full/releases does the same with the engine and real hosts. */
+import assert from "node:assert/strict";
+import { readRecord } from "../../components";
+import { FORMAT } from "../../components/spec/record/record";
+import type { Run } from "../component/support/engine";
+import type { Example } from "./support/examples";
+import { FORMATS, frozen, ROOT } from "./support/releases";
+import { lastingInputs, runProgram, shortUrn, STATE_EXAMPLES, type State } from "./support/state";
+
+/** The checks of format 1 were a resource of the first control plane node. Its deletion runs nothing. */
+const FORGOTTEN = /\$command:remote:Command::[\w-]+-master-master-1-check$/;
+
+/** Fails unless each stored resource goes on, under its name or by an alias, with the inputs that must not change. */
+function assertCarriedOn({ resources }: State, run: Run): void {
+  const now = new Map(
+    run.all.flatMap((one) =>
+      [one.name, ...one.options.formerNames].map(
+        (name) => [shortUrn(one.urn).slice(0, -one.name.length) + name, one] as const,
+      ),
+    ),
+  );
+  for (const [urn, inputs] of Object.entries(resources)) {
+    const heir = now.get(urn);
+    if (!heir && FORGOTTEN.test(urn)) assert.deepEqual(inputs, {}, urn);
+    else assert.deepEqual(heir && lastingInputs(heir), inputs, urn);
+  }
+}
+
+for (const format of FORMATS)
+  for (const file of STATE_EXAMPLES)
+    describe(`a stack of format ${format}, built from ${file}`, () => {
+      const stored = (frozen(format, "state.json") as Record<string, State>)[file]!;
+      const { config } = (frozen(format, "examples.json") as Example[]).find((one) => one.file === file)!;
+      let first: Awaited<ReturnType<typeof runProgram>>;
+      before(async () => (first = await runProgram(ROOT, config, stored)));
+
+      it("keeps its resources, keys, id and charts, and no host is wiped", () => {
+        assertCarriedOn(stored, first.run);
+      });
+
+      it("does so too under a program that keeps no record", async () => {
+        assertCarriedOn(stored, (await runProgram(ROOT, config, { resources: stored.resources })).run);
+      });
+
+      it("gets today's record, with the settings and versions that it had", () => {
+        const [was, now] = [readRecord(stored.builtWith), readRecord(first.state.builtWith)];
+        assert.deepEqual([was.format, now.format], [Number(format), FORMAT]);
+        assert.deepEqual({ ...now.settings, ...was.settings }, now.settings);
+        assert.deepEqual(now.versions, was.versions);
+        assert.ok(now.hosts.every(({ origin }) => origin?.joined !== true));
+      });
+
+      it("still has each key of its output builtWith", () => {
+        for (const [key, value] of Object.entries(stored.builtWith))
+          if (!["format", "record"].includes(key)) assert.equal(first.state.builtWith[key], value, key);
+      });
+
+      it("is not changed by a second run", async () => {
+        const second = await runProgram(ROOT, config, first.state);
+        const inputs = ({ all }: Run) => Object.fromEntries(all.map((one) => [one.urn, one.inputs]));
+        assert.deepEqual(inputs(second.run), inputs(first.run));
+        assert.deepEqual(second.state.builtWith, first.state.builtWith);
+      });
+
+      it("refuses a change of each kind of setting that it recorded", async () => {
+        const cluster = config["ha-kubernetes:cluster"] as { network?: object };
+        const network = { ...cluster.network, podCidr: "10.200.0.0/16" };
+        const changed = { "ha-kubernetes:cluster": { ...cluster, network, kubernetesVersion: "1.36.3" } };
+        await assert.rejects(
+          runProgram(ROOT, changed, stored),
+          /kubernetesVersion: 1\.36\.3 was 1\.36\.4[^]*network\.podCidr: 10\.200/,
+        );
+      });
+    });
+
+describe("a stack of format 1 on which an up of format 2 has failed", () => {
+  it("keeps the id that its hosts have, and drops the random one of that run", async () => {
+    const [file = ""] = STATE_EXAMPLES;
+    const [one, two] = ["1", "2"].map(
+      (format) => (frozen(format, "state.json") as Record<string, State>)[file]!,
+    );
+    const { config } = (frozen("1", "examples.json") as Example[]).find((example) => example.file === file)!;
+    const id = Object.entries(two!.resources).filter(([urn]) => urn.endsWith("-cluster-id"));
+    assert.equal(id.length, 1);
+    const resources = { ...one!.resources, ...Object.fromEntries(id) };
+    assertCarriedOn(one!, (await runProgram(ROOT, config, { ...one, resources })).run);
+  });
+});
