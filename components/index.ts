@@ -9,6 +9,8 @@ export * from "./controlplane/controlPlane";
 export * from "./controlplane/hostRemoval";
 export { previewHosts } from "./controlplane/previewHosts";
 export { warnOfUnreachableHosts } from "./controlplane/unreachableHosts";
+export * from "./deprecated";
+export { PROFILES, type Profile } from "./deprecated/profiles";
 export * from "./etcd/etcdCluster";
 export * from "./host";
 export * from "./loadbalancer/loadBalancerPair";

@@ -17,6 +17,8 @@ export interface ClusterChecksArgs {
   privateKey?: pulumi.Input<string>;
   /** Resources that are checked: nodes, network and services. */
   after: pulumi.Resource[];
+  /** @deprecated Give `privateKey`: the ssh key is all that the checks take from the `ControlPlane`. */
+  controlPlane?: { readonly privateKey: pulumi.Input<string> | undefined };
 }
 
 /** Parameters of the check that makes a volume. It uses the default class, except for NFS, where each check would leave an archived folder. */
@@ -47,11 +49,9 @@ export class ClusterChecks extends pulumi.ComponentResource {
       { role: "checks", variables: CHECK_VARIABLES, shell: [LIBRARY, ...CHECK_SCRIPTS].map(shellFile) },
       { parent: this },
     );
-    const master = new RemoteHost(
-      `${name}-master`,
-      { host, privateKey: args.privateKey, script },
-      { parent: this },
-    );
+    // oxlint-disable-next-line typescript/no-deprecated -- for the programs that still give it
+    const privateKey = args.privateKey ?? args.controlPlane?.privateKey;
+    const master = new RemoteHost(`${name}-master`, { host, privateKey, script }, { parent: this });
     const check = master.phase(
       "check",
       {

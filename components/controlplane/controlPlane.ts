@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import { BACKUP_SCRIPT, backupFiles, backupParameters, backupSecrets, backupVariables } from "../etcd/backup";
 import { etcdEndpoints, MEMBER_SCRIPTS, STACKED_ETCDCTL_ENV } from "../etcd/config";
-import { firewallFiles, HostGroup, scriptOfRole, shellFile } from "../host";
+import { firewallFiles, HostGroup, scriptOfRole, shellFile, type RemoteHost } from "../host";
 import { nodeFiles } from "../node/files";
 import { nodeLabels } from "../node/labels";
 import { NODE_SCRIPTS } from "../node/scripts";
@@ -43,6 +43,10 @@ export class ControlPlane extends HostGroup {
   readonly api: pulumi.Resource[];
   /** Resources to depend on for all masters. */
   readonly ready: pulumi.Resource[];
+  /** The hosts of the control plane nodes, by name. */
+  readonly hosts: ReadonlyMap<string, RemoteHost>;
+  /** @deprecated Only for the argument `controlPlane` of `ClusterChecks`. */
+  readonly privateKey: pulumi.Output<string> | undefined;
 
   constructor(name: string, args: ControlPlaneArgs, opts?: pulumi.ComponentResourceOptions) {
     super("ha-kubernetes:index:ControlPlane", name, {}, opts);
@@ -52,7 +56,7 @@ export class ControlPlane extends HostGroup {
     const { masters } = cluster.hosts;
     // Changes when Pulumi renews its certificates, so that masters then renew those of kubeadm. Both topologies have this certificate.
     const certificates = { certificates_until: pki.apiserverEtcdClient.validUntil };
-    this.ready = this.rollOut(name, {
+    const { applied, remotes } = this.rollOut(name, {
       hosts: masters,
       lost: cluster.lostHosts.filter(({ role }) => role === "master"),
       privateKey: args.privateKey,
@@ -70,7 +74,11 @@ export class ControlPlane extends HostGroup {
         },
         secrets,
       }),
-    }).applied;
+    });
+    this.ready = applied;
+    this.hosts = new Map(remotes.map((remote) => [remote.host.name, remote]));
+    // oxlint-disable-next-line typescript/no-deprecated -- for the programs that still need it
+    this.privateKey = args.privateKey === undefined ? undefined : pulumi.secret(args.privateKey);
     this.api = this.ready.slice(0, 1);
     this.registerOutputs();
   }

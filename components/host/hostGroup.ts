@@ -41,11 +41,11 @@ export function addressesOfOthers(hosts: readonly HostSpec[], host: HostSpec): s
  * - `wipe`, when the host leaves the config.
  */
 export abstract class HostGroup extends pulumi.ComponentResource {
-  /** Registers the phases of all hosts. Returns the phases `stage` and `apply`, each in the order of `hosts`. */
+  /** Registers the phases of all hosts. Returns the phases `stage` and `apply` and the hosts, each in the order of `hosts`. */
   protected rollOut(
     name: string,
     args: GroupArgs,
-  ): { staged: pulumi.Resource[]; applied: pulumi.Resource[] } {
+  ): { staged: pulumi.Resource[]; applied: pulumi.Resource[]; remotes: RemoteHost[] } {
     const remoteHost = (host: HostSpec) =>
       new RemoteHost(
         `${name}-${host.name}`,
@@ -67,6 +67,6 @@ export abstract class HostGroup extends pulumi.ComponentResource {
       const all = after instanceof Promise ? after.then((others) => [...own, ...others]) : [...own, ...after];
       applied.push(remote.phase("apply", args.apply(remote.host), all));
     }
-    return { staged, applied };
+    return { staged, applied, remotes };
   }
 }

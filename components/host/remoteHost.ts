@@ -23,6 +23,14 @@ export interface PhaseArgs {
   secrets?: Record<string, pulumi.Input<string>>;
 }
 
+/** A phase of any name, for {@link RemoteHost.step}. */
+export interface StepArgs extends PhaseArgs {
+  /** Function `phase_PHASE` of the role's script. */
+  phase: string;
+  /** Phase that the deletion of the resource runs; it must succeed on a host that is already clean. */
+  onDelete?: string;
+}
+
 /** Resources to wait for; a promise, if they are registered later. */
 export type Resources = readonly pulumi.Resource[] | Promise<readonly pulumi.Resource[]>;
 
@@ -81,25 +89,38 @@ export class RemoteHost extends pulumi.ComponentResource {
   phase(phase: Phase, args: PhaseArgs = {}, after: Resources = []) {
     const onDelete = ON_DELETE[phase];
     const dependencies = (others: readonly pulumi.Resource[]) => [this.copy, ...others];
+    return new remote.Command(`${this.hostName}-${phase}`, this.commandArgs({ ...args, phase, onDelete }), {
+      parent: this,
+      dependsOn:
+        after instanceof Promise
+          ? after.then<pulumi.Input<pulumi.Resource>[]>(dependencies)
+          : dependencies(after),
+      ...this.options,
+    });
+  }
+
+  /**
+   * Runs a phase of a program's own script, as {@link phase} runs those of the package.
+   *
+   * @throws if the script lacks the phase
+   */
+  step(args: StepArgs, opts?: pulumi.CustomResourceOptions): remote.Command {
     return new remote.Command(
-      `${this.hostName}-${phase}`,
-      {
-        connection: this.connection,
-        create: this.commandLine(phase, args.parameters ?? {}),
-        ...(onDelete && { delete: this.deleteLine(onDelete) }),
-        ...(args.secrets && { stdin: secretFiles(args.secrets) }),
-        logging: remote.Logging.None,
-        addPreviousOutputInEnv: false,
-      },
-      {
-        parent: this,
-        dependsOn:
-          after instanceof Promise
-            ? after.then<pulumi.Input<pulumi.Resource>[]>(dependencies)
-            : dependencies(after),
-        ...this.options,
-      },
+      `${this.hostName}-${args.phase}`,
+      this.commandArgs(args),
+      pulumi.mergeOptions({ parent: this, dependsOn: [this.copy], ...this.options }, opts),
     );
+  }
+
+  private commandArgs({ phase, parameters = {}, secrets, onDelete }: StepArgs): remote.CommandArgs {
+    return {
+      connection: this.connection,
+      create: this.commandLine(phase, parameters),
+      ...(onDelete && { delete: this.deleteLine(onDelete) }),
+      ...(secrets && { stdin: secretFiles(secrets) }),
+      logging: remote.Logging.None,
+      addPreviousOutputInEnv: false,
+    };
   }
 
   private get options(): pulumi.CustomResourceOptions {
@@ -112,7 +133,10 @@ export class RemoteHost extends pulumi.ComponentResource {
   }
 
   /** Compares the script's checksum first: a script that was cut off would define functions, call none and succeed. */
-  private commandLine(phase: Phase, parameters: Record<string, pulumi.Input<string>>): pulumi.Output<string> {
+  private commandLine(
+    phase: string,
+    parameters: Record<string, pulumi.Input<string>>,
+  ): pulumi.Output<string> {
     this.script.require(phase);
     const all = { host: this.host.name, address: this.host.address, ...parameters };
     const check = `echo ${this.script.sha256} ${this.file} | sha256sum -c --quiet`;
@@ -130,7 +154,7 @@ export class RemoteHost extends pulumi.ComponentResource {
   }
 
   /** Does nothing on a host without the script, as that was wiped before. */
-  private deleteLine(phase: "wipe" | "release"): string {
+  private deleteLine(phase: string): string {
     this.script.require(phase);
     return `[ ! -e ${this.file} ] || bash ${this.file} ${phase} host=${shellQuote(this.host.name)} address=${this.host.address}`;
   }

@@ -3,6 +3,9 @@ import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { renderScript, sha256, type ScriptParts } from "./script";
 
+/** Definition of a function `phase_NAME` in any of bash's forms, as programs bring shell files of their own. */
+const PHASE_FUNCTION = /^[ \t]*(?:function[ \t]+)?phase_([\w-]+)\s*[({]/gm;
+
 /**
  * The script of one role, kept once in the state, so that a preview shows its changed lines once
  * and each host of the role carries only its hash.
@@ -27,7 +30,7 @@ export class RoleScript extends pulumi.ComponentResource {
     this.role = args.role;
     this.text = renderScript(args);
     this.sha256 = sha256(this.text);
-    this.phases = new Set(Array.from(this.text.matchAll(/^phase_(\w+)\(\) \{/gm), ([, name = ""]) => name));
+    this.phases = new Set(Array.from(this.text.matchAll(PHASE_FUNCTION), ([, name = ""]) => name));
     this.registerOutputs({ sha256: this.sha256 });
   }
 

@@ -62,5 +62,5 @@ export function calicoValues({ network, profile, endpoint }: Spec) {
     whisker: { enabled: false },
     // The operator and calico-node use the endpoint, as the address of Service `kubernetes` works only while kube-proxy does.
     kubernetesServiceEndpoint: { host: endpoint.address, port: String(endpoint.port) },
-  };
+  } as const;
 }

@@ -16,8 +16,14 @@ export const RESTRICTED: types.input.core.v1.SecurityContext = {
 /** User and group id of `nobody`, for images that have no user of their own. */
 export const NOBODY = 65534;
 
+/** A pod affinity term of plain values, which programs can read in `NFS_CSI_VALUES`. */
+export interface HostTerm {
+  topologyKey: string;
+  labelSelector: { matchLabels: Record<string, string> };
+}
+
 /** Affinity term: the host of a pod with these labels. */
-function hostOf(matchLabels: Record<string, string>): types.input.core.v1.PodAffinityTerm {
+function hostOf(matchLabels: Record<string, string>): HostTerm {
   return { topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels } };
 }
 
@@ -33,7 +39,9 @@ export function preferSeparateHosts(matchLabels: Record<string, string>): types.
 }
 
 /** Affinity that never puts two replicas with these labels on the same host: the loss of one host would cost both. */
-export function requireSeparateHosts(matchLabels: Record<string, string>): types.input.core.v1.Affinity {
+export function requireSeparateHosts(matchLabels: Record<string, string>): {
+  podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: HostTerm[] };
+} {
   return { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [hostOf(matchLabels)] } };
 }
 

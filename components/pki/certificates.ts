@@ -22,6 +22,14 @@ export interface Authority {
   trusted: pulumi.Output<string>;
 }
 
+/** A certificate authority as the package returns it: also its signer's key pair. */
+export interface SigningAuthority extends Authority {
+  /** @deprecated Use `trusted` to verify certificates, or `signer.certPem` to sign them. */
+  certPem: pulumi.Output<string>;
+  /** @deprecated Use `signer.keyPem`. */
+  keyPem: pulumi.Output<string>;
+}
+
 /** A CA that the operator already has. */
 export interface ExistingCa {
   certPem: pulumi.Input<string>;
@@ -50,11 +58,14 @@ export function certificateAuthority(
   commonName: string,
   parent: pulumi.Resource,
   existing?: ExistingCa,
-): Authority {
-  if (existing) {
-    const certPem = pulumi.output(existing.certPem);
-    return { signer: { certPem, keyPem: pulumi.secret(existing.keyPem) }, trusted: certPem };
-  }
+): SigningAuthority {
+  const signer = existing
+    ? { certPem: pulumi.output(existing.certPem), keyPem: pulumi.secret(existing.keyPem) }
+    : selfSigned(name, commonName, parent);
+  return { ...signer, signer, trusted: signer.certPem };
+}
+
+function selfSigned(name: string, commonName: string, parent: pulumi.Resource): KeyPair {
   const key = new tls.PrivateKey(name, KEY, { parent });
   const cert = new tls.SelfSignedCert(
     name,
@@ -68,7 +79,7 @@ export function certificateAuthority(
     },
     { parent },
   );
-  return { signer: { certPem: cert.certPem, keyPem: key.privateKeyPem }, trusted: cert.certPem };
+  return { certPem: cert.certPem, keyPem: key.privateKeyPem };
 }
 
 /** Subject and use of a certificate. */
@@ -86,10 +97,11 @@ export interface LeafArgs {
 /** Issues a certificate with a key of its own. */
 export function issue(
   name: string,
-  { signer }: Authority,
+  ca: Authority | KeyPair,
   args: LeafArgs,
   parent: pulumi.Resource,
 ): RenewedPair {
+  const signer = "signer" in ca ? ca.signer : ca;
   const key = new tls.PrivateKey(name, args.small ? { algorithm: "ED25519" } : KEY, { parent });
   const request = new tls.CertRequest(
     name,

@@ -6,6 +6,7 @@ import {
   issue,
   signingKey,
   type Authority,
+  type SigningAuthority,
   type ExistingCa,
   type KeyPair,
   type RenewedPair,
@@ -40,11 +41,11 @@ export interface EtcdMemberCertificates {
 /** All CAs, and the certificates that the hosts don't issue themselves. */
 export class Pki extends pulumi.ComponentResource {
   /** CA of the API and the kubelets. */
-  readonly clusterCa: Authority;
+  readonly clusterCa: SigningAuthority;
   /** CA of the aggregation layer. */
-  readonly frontProxyCa: Authority;
+  readonly frontProxyCa: SigningAuthority;
   /** CA of etcd's servers, peers and clients. */
-  readonly etcdCa: Authority;
+  readonly etcdCa: SigningAuthority;
   /** Signs service account tokens. */
   readonly serviceAccounts: { publicPem: pulumi.Output<string>; keyPem: pulumi.Output<string> };
   /** The API servers' client certificate for etcd. */

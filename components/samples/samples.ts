@@ -14,6 +14,8 @@ export interface SamplesArgs {
   after?: pulumi.Resource[];
   /** Resources of metrics-server, for which only the autoscaler of `nginx-ha` waits. */
   metricsServer?: pulumi.Resource[];
+  /** @deprecated Use `metricsServer`. */
+  measured?: pulumi.Resource[];
 }
 
 const labelsOf = (name: string) => ({ "app.kubernetes.io/name": name });
@@ -25,7 +27,8 @@ export class Samples extends pulumi.ComponentResource {
 
   constructor(name: string, args: SamplesArgs, opts?: pulumi.ComponentResourceOptions) {
     super("ha-kubernetes:index:Samples", name, {}, opts);
-    const { samples, after = [], metricsServer = [] } = args;
+    // oxlint-disable-next-line typescript/no-deprecated -- for the programs that still give it
+    const { samples, after = [], measured = [], metricsServer = measured } = args;
     const common = { image: samples.nginxImage, after };
     const child = objectOptions(this, opts);
     this.ready = [

@@ -5,7 +5,7 @@ export type { OwnCas } from "./ownCas";
 export { parseCluster, parseServices, type ParseOptions } from "./parse";
 export { secretNames } from "./secretNames";
 export { ConfigError, formatProblems } from "./problems";
-export { PROFILES, PROFILE_NAMES, type Profile, type Range } from "./profiles";
+export { PROFILE_NAMES, type Range } from "./profiles";
 export {
   DEFAULT_KUBERNETES_VERSION,
   KUBERNETES_VERSIONS,

@@ -73,6 +73,8 @@ export function networkSpec(network: z.output<typeof networkSchema>, profile: Pr
     ...network,
     encapsulation: network.encapsulation ?? DEFAULT_ENCAPSULATION[network.cni],
     nodeCidrMaskSize: NODE_CIDR_MASK_SIZE[profile],
+    /** Replicas of Typha at the profile's largest size. It sets nothing, as Calico's operator scales Typha. */
+    typha: profile === "large" ? 4 : 3,
   };
 }
 

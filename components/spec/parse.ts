@@ -69,7 +69,7 @@ export function parseCluster(input: unknown, { builtWith, ownCas }: ParseOptions
   const spec = ofSchema.length === 0 ? complete(config, ofCas.fingerprints, builtWith) : undefined;
   const ofChanges = spec && builtWith ? changesSince(builtWith, spec) : { errors: [], warnings: [] };
   const errors = [...ofSchema, ...ofRules.errors, ...ofCas.problems, ...ofChanges.errors];
-  if (spec === undefined || errors.length > 0) throw new ConfigError(errors);
+  if (spec === undefined || errors.length > 0) throw new ConfigError(errors, ofRules.warnings);
   return deepFreeze({ ...spec, warnings: [...ofRules.warnings, ...ofChanges.warnings] });
 }
 

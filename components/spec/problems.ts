@@ -26,13 +26,18 @@ const LONGEST_VALUE = 60;
 /** The config of a stack can't be used; `problems` says everything that is wrong, not only the first thing. */
 export class ConfigError extends Error {
   override readonly name = "ConfigError";
+  /** Settings of the cluster that are allowed but unwise. */
+  readonly warnings: readonly Problem[];
 
+  /** @param more the warnings, or the name of the config if it is not the cluster's */
   constructor(
     readonly problems: readonly Problem[],
-    title = "ha-kubernetes:cluster",
+    more: string | readonly Problem[] = [],
   ) {
+    const title = typeof more === "string" ? more : "ha-kubernetes:cluster";
     const count = problems.length === 1 ? "1 problem" : `${problems.length} problems`;
     super(`${title} has ${count}:\n${formatProblems(problems)}`);
+    this.warnings = typeof more === "string" ? [] : more;
   }
 }
 

@@ -77,7 +77,7 @@ export function localPath(
 }
 
 /** Files of the provisioner: the folder of the volumes, and the helper pod that makes and removes their subfolders. */
-function localPathFiles(folder: string): Record<string, string> {
+export function localPathFiles(folder: string): Record<string, string> {
   const script = (file: string) => shellFile(join(__dirname, "scripts", file));
   return {
     "config.json": `${JSON.stringify({ nodePathMap: [{ node: "DEFAULT_PATH_FOR_NON_LISTED_NODES", paths: [folder] }] })}\n`,

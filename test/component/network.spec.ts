@@ -42,6 +42,7 @@ function cluster(cni: Cni, profile: ProfileName = "small"): ClusterSpec {
       serviceCidr: "10.96.0.0/12",
       dnsDomain: "cluster.local",
       nodeCidrMaskSize: 24,
+      typha: 3,
       proxyMode: "iptables",
       encapsulation: cni === "calico" ? "VXLANCrossSubnet" : "IPIPCrossSubnet",
     },

@@ -89,10 +89,19 @@ function component(
       meaning: documentation(declaration),
       args: interfaces
         .filter((one) => one.name.text === argsType)
-        .flatMap((one) => one.members.filter(ts.isPropertySignature).map(member)),
-      outputs: declaration.members.filter(ts.isPropertyDeclaration).filter(isPublic).map(member),
+        .flatMap((one) => one.members.filter(ts.isPropertySignature).filter(isCurrent).map(member)),
+      outputs: declaration.members
+        .filter(ts.isPropertyDeclaration)
+        .filter(isPublic)
+        .filter(isCurrent)
+        .map(member),
     },
   ];
+}
+
+/** The page leaves out what is deprecated. */
+function isCurrent(node: ts.Node): boolean {
+  return ts.getJSDocDeprecatedTag(node) === undefined;
 }
 
 function member(node: ts.PropertySignature | ts.PropertyDeclaration): Member {

@@ -13,6 +13,7 @@ function values(profile: ProfileName = "small", network: Partial<NetworkSpec> = 
       serviceCidr: "10.96.0.0/12",
       dnsDomain: "cluster.local",
       nodeCidrMaskSize: 24,
+      typha: 3,
       proxyMode: "iptables",
       encapsulation: "VXLANCrossSubnet",
       ...network,

@@ -10,6 +10,7 @@ function argsFor(encapsulation: NetworkSpec["encapsulation"]): string[] {
       serviceCidr: "10.112.0.0/12",
       dnsDomain: "cluster.local",
       nodeCidrMaskSize: 24,
+      typha: 3,
       proxyMode: "iptables",
       encapsulation,
     },

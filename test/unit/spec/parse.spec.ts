@@ -21,6 +21,7 @@ describe("parseCluster", () => {
         serviceCidr: "10.96.0.0/12",
         dnsDomain: "cluster.local",
         nodeCidrMaskSize: 24,
+        typha: 3,
         proxyMode: "iptables",
         encapsulation: "VXLANCrossSubnet",
       },
