@@ -1,11 +1,19 @@
+import { appendFile } from "node:fs/promises";
 import { join } from "node:path";
 import { run } from "../../../lab/run";
 import { lab, runOn, progress } from "../support/lab";
 
-/** Prints the state of the machine and the cluster after a failure, because the next spec removes the hosts. */
-export async function printFailureReport(): Promise<void> {
-  const print = async (title: string, text: Promise<string>) =>
-    progress.say(`${title}:\n${await text.catch((error: unknown) => String(error))}`);
+/**
+ * Prints the state of the machine and the cluster after a failure, because the next spec removes the hosts.
+ *
+ * @param log file of the spec's output, to which the report is appended
+ */
+export async function printFailureReport(log: string): Promise<void> {
+  const print = async (title: string, text: Promise<string>): Promise<void> => {
+    const section = `${title}:\n${await text.catch((error: unknown) => String(error))}`;
+    progress.say(section);
+    await appendFile(log, `${section}\n`);
+  };
   await print("load and memory", run("bash", ["-c", "uptime; free -m"]));
   await print("last lines of up", run("tail", ["-n", "30", join(lab.dir, "up.log")]));
   const balancer =

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { differs, headCommit } from "./git";
 import { pageOf, resultsIn, standingOf, type Result, type Standing } from "./results";
@@ -7,14 +7,16 @@ import { printFailureReport } from "./failureReport";
 import { lab, progress } from "../support/lab";
 
 const FOLDER = join("test", "lab", "full");
-const PAGE = join("test", "lab", "results.md");
+/** Ignored by git, and outside of the lab's directory, which `lab down` removes. */
+const RESULTS = join(lab.root, ".lab-results");
+const PAGE = join(RESULTS, "results.md");
 const ENDING = ".spec.ts";
 
 /** The code that the specs test. */
 const TESTED = ["components", "ha", "lab", "policies", "index.ts"];
 
-/** All files that may affect a result. The page with the results is excluded, as every spec changes it. */
-const INVOLVED = [...TESTED, "test/lab", `:!${PAGE}`];
+/** All files that may affect a result. */
+const INVOLVED = [...TESTED, "test/lab"];
 
 /** Runs the full specs and writes the page with their results. */
 export class FullRun {
@@ -25,9 +27,9 @@ export class FullRun {
   private readonly results = new Map<string, Result>();
 
   constructor() {
-    const file = join(lab.root, PAGE);
-    if (existsSync(file))
-      for (const result of resultsIn(readFileSync(file, "utf8"))) this.results.set(result.spec, result);
+    mkdirSync(RESULTS, { recursive: true });
+    if (existsSync(PAGE))
+      for (const result of resultsIn(readFileSync(PAGE, "utf8"))) this.results.set(result.spec, result);
   }
 
   /** Updates the state of all results, writes the page and returns it. */
@@ -38,10 +40,9 @@ export class FullRun {
       result: this.results.get(spec),
     }));
     const page = pageOf(lines, headCommit());
-    const file = join(lab.root, PAGE);
     // By a rename, so that a killed run leaves no half-written page.
-    writeFileSync(`${file}.part`, page);
-    renameSync(`${file}.part`, file);
+    writeFileSync(`${PAGE}.part`, page);
+    renameSync(`${PAGE}.part`, PAGE);
     return page;
   }
 
@@ -69,7 +70,8 @@ export class FullRun {
     const from = Date.now();
     progress.say(`${spec} starts`);
     const file = join(lab.root, FOLDER, `${spec}${ENDING}`);
-    const outcome = await runSpecs([file], join(lab.dir, "tests", `${spec.replace("/", "-")}.log`));
+    const log = join(RESULTS, `${spec.replace("/", "-")}.log`);
+    const outcome = await runSpecs([file], log);
     this.results.set(spec, {
       ...outcome,
       spec,
@@ -79,7 +81,7 @@ export class FullRun {
       seconds: Math.round((Date.now() - from) / 1000),
     });
     this.save();
-    if (outcome.failed > 0) await printFailureReport();
+    if (outcome.failed > 0) await printFailureReport(log);
   }
 
   private standing(spec: string): Standing {

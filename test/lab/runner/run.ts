@@ -22,8 +22,9 @@ program
     const files = readdirSync(folder)
       .sort()
       .map((name) => join(folder, name));
-    const { failed } = await runSpecs(files, join(lab.dir, "tests", "core.log"));
-    if (failed > 0) await printFailureReport();
+    const log = join(lab.dir, "tests", "core.log");
+    const { failed } = await runSpecs(files, log);
+    if (failed > 0) await printFailureReport(log);
     process.exit(failed > 0 ? 1 : 0);
   });
 
