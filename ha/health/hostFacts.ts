@@ -12,6 +12,8 @@ export interface HostFacts {
   readonly error?: string;
   /** Seconds by which the host's clock is ahead of this machine's. */
   readonly clock?: number;
+  /** Seconds by which `clock` may be wrong: half of the time that the host took to answer. */
+  readonly clockTolerance?: number;
   /** State of each enabled service in systemd's words, such as "active". */
   readonly units: Readonly<Record<string, string>>;
   /** Used space of each file system in percent, by its path. */
@@ -33,10 +35,11 @@ export async function askHost(remote: Remote, vip: string): Promise<HostFacts> {
     await remote.run("true");
     const before = Date.now();
     const there = Number(await remote.run("date +%s%3N"));
-    const clock = (there - (before + Date.now()) / 2) / 1000;
+    const after = Date.now();
+    const clock = { clock: (there - (before + after) / 2) / 1000, clockTolerance: (after - before) / 2000 };
     const certificates = CHECK_SCRIPTS.filter((file) => file.endsWith("hosts.sh"));
     const script = [...certificates, join(__dirname, "scripts", "host-facts.sh")].map(shellFile).join("\n");
-    return { ...parseFacts(host, await remote.run(`bash -s -- ${vip}`, { input: script })), clock };
+    return { ...parseFacts(host, await remote.run(`bash -s -- ${vip}`, { input: script })), ...clock };
   } catch (error) {
     return { ...parseFacts(host, ""), error: messageOf(error) };
   }

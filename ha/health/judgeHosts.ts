@@ -81,8 +81,11 @@ function disks(facts: readonly HostFacts[]): Finding {
 function clocks(facts: readonly HostFacts[]): Finding {
   const sorted = [...facts].sort((a, b) => (a.clock ?? 0) - (b.clock ?? 0));
   // The median counts as the right time, because this machine's own clock may be wrong.
-  const right = sorted[Math.floor(sorted.length / 2)]?.clock ?? 0;
-  const wrong = sorted.filter(({ clock = 0 }) => Math.abs(clock - right) > CLOCK_SECONDS);
+  const { clock: right = 0, clockTolerance: ofMedian = 0 } = sorted[Math.floor(sorted.length / 2)] ?? {};
+  const wrong = sorted.filter(
+    ({ clock = 0, clockTolerance = 0 }) =>
+      Math.abs(clock - right) > CLOCK_SECONDS + clockTolerance + ofMedian,
+  );
   const [first] = wrong;
   if (!first) return ok("clocks", `within ${CLOCK_SECONDS} s of each other`);
   const text = wrong.map(({ host, clock = 0 }) => `${host.name} by ${(clock - right).toFixed(1)} s`);

@@ -62,6 +62,8 @@ choose_server() {
 # the strategy OnDelete an operator replaces pods by hand, so outdated ones are no error, and UPDATED is the same as READY.
 check_cluster() {
   local facts="" part namespace namespaces kinds=nodes,leases.coordination.k8s.io,
+  # Ages count until the request, not until they are judged: on a busy master more than a Lease's duration can lie between the two.
+  local asked=$EPOCHSECONDS
   IFS=, read -ra namespaces <<<"${param[namespaces]:-kube-system}"
   for namespace in "${namespaces[@]}"; do
     if ! part=$(kc 30 -n "$namespace" get "${kinds}pods,daemonsets.apps,deployments.apps,statefulsets.apps" -o go-template="$CHECK_FACTS" 2>"$work/facts"); then
@@ -197,7 +199,7 @@ look_at_system_pods() {
 
 # is_new CREATED: true for a pod that may still start when the checks look only once. It has a minute.
 is_new() {
-  [ "${param[fast]:-no}" = yes ] && [ $((EPOCHSECONDS - $(date -d "$1" +%s))) -lt 60 ]
+  [ "${param[fast]:-no}" = yes ] && [ $((asked - $(date -d "$1" +%s))) -lt 60 ]
 }
 
 # look_at_leases: whether controller-manager and scheduler have a leader.
@@ -206,7 +208,7 @@ look_at_leases() {
   declare -A wanted=(["kube-controller-manager"]=1 ["kube-scheduler"]=1)
   while IFS='|' read -r kind _ name holder renewed duration; do
     if [ "$kind" != lease ] || [ -z "${wanted["$name"]:-}" ]; then continue; fi
-    age=$((EPOCHSECONDS - $(date -d "$renewed" +%s || echo 0)))
+    age=$((asked - $(date -d "$renewed" +%s || echo 0)))
     if [ -n "$holder" ] && [ "$age" -le "$duration" ]; then
       unset "wanted[$name]"
       text+="${text:+, }$name: ${holder%%_*}"

@@ -120,7 +120,7 @@ certificates_here() {
   local file
   for file in /etc/kubernetes/pki/*.crt /etc/kubernetes/pki/etcd/*.crt /etc/etcd/pki/*.crt /etc/haproxy/*.crt \
     /var/lib/kubelet/pki/kubelet-client-current.pem /var/lib/kubelet/pki/kubelet-server-current.pem; do
-    [ ! -r "$file" ] || openssl x509 -in "$file" | certificate_end "$file"
+    [ ! -r "$file" ] || certificate_end "$file" <"$file"
   done
   for file in "$@" /etc/kubernetes/{controller-manager,scheduler}.conf; do
     [ ! -r "$file" ] || sed -n 's/.*client-certificate-data: *//p' "$file" | base64 -d 2>/dev/null | certificate_end "$file"
@@ -130,6 +130,7 @@ certificates_here() {
 # certificate_end NAME: prints the remaining days of the certificate on standard input, and NAME.
 certificate_end() {
   local end
-  end=$(openssl x509 -noout -enddate 2>/dev/null) || return 0
+  # Otherwise openssl loads all CAs of the system, which is three quarters of its CPU time.
+  end=$(SSL_CERT_FILE=/dev/null openssl x509 -noout -enddate 2>/dev/null) || return 0
   echo "$((($(date -d "${end#notAfter=}" +%s) - EPOCHSECONDS) / 86400)) $1"
 }

@@ -52,7 +52,7 @@ readonly CHECK_VOLUMES='{{range .items}}{{.kind}} {{with .metadata.namespace}}{{
 
 # look_at_volumes: whether all claims have a volume.
 look_at_volumes() {
-  local list kind name phase made lost=() waiting=() count=0 released=0
+  local list kind name phase made lost=() waiting=() count=0 released=0 asked=$EPOCHSECONDS
   if ! list=$(kc 60 get persistentvolumes,persistentvolumeclaims -A -o go-template="$CHECK_VOLUMES" 2>&1); then
     finding warn volumes "can't be read: $(last_line "$list")" "kubectl get pv,pvc -A"
     return
@@ -62,7 +62,7 @@ look_at_volumes() {
     Bound) [ "$kind" != PersistentVolumeClaim ] || count=$((count + 1)) ;;
     Released) released=$((released + 1)) ;;
     Lost | Failed) lost+=("$name is $phase") ;;
-    Pending) [ $((EPOCHSECONDS - $(date -d "$made" +%s))) -lt 120 ] || waiting+=("$name") ;;
+    Pending) [ $((asked - $(date -d "$made" +%s))) -lt 120 ] || waiting+=("$name") ;;
     esac
   done <<<"$list"
   if [ "${#lost[@]}" -gt 0 ]; then

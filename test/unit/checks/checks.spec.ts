@@ -236,9 +236,23 @@ describe("checks.sh", () => {
   it("fails for Leases that are not renewed or missing", () => {
     const facts = healthy().facts.filter((line) => !line.startsWith("lease"));
     assert.equal(fast("leases", { facts }), "fail no lease of kube-controller-manager, kube-scheduler");
-    const old = lease("kube-scheduler", new Date(Date.now() - 60_000).toISOString());
+    const old = lease("kube-scheduler", "@60@");
     const found = fast("leases", { facts: [...facts, lease("kube-controller-manager"), old] });
-    assert.match(found ?? "", /^fail kube-scheduler: held by m1_1234, renewed 6\d s ago$/);
+    assert.match(found ?? "", /^fail kube-scheduler: held by m1_1234, renewed [56]\d s ago$/);
+  });
+
+  it("does not count the time that the API's answer takes towards the age of Leases and pods", () => {
+    const facts = [
+      ...healthy().facts.filter((line) => !line.startsWith("lease")),
+      lease("kube-controller-manager", "@14@"),
+      lease("kube-scheduler", "@14@"),
+      pod("starting", "False", "Pending", "", "@59@"),
+    ];
+    const { findings } = run({ facts, delay: 2 }, "--fast");
+    assert.deepEqual(
+      findings.filter(({ verdict }) => verdict === "fail"),
+      [],
+    );
   });
 
   it("fails for a valid bootstrap token, but not for an expired one", () => {

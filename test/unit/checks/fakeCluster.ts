@@ -10,6 +10,8 @@ import { testFolder } from "../support/folder";
 export interface FakeCluster {
   /** Lines of CHECK_FACTS. */
   facts: string[];
+  /** Seconds until the facts arrive. In them "@N@" stands for the time N seconds before the request. */
+  delay?: number;
   tokens: string[];
   /** Lines of CHECK_PODS. */
   pods: string[];
@@ -34,7 +36,6 @@ export interface FakeCluster {
 }
 
 const NODES = ["m1", "m2", "w1"];
-const now = () => new Date().toISOString();
 export const node = (name: string, ready = "True", version = "v1.36.4", cordoned = "") =>
   `node||${name}|${ready}|${version}|${cordoned}|${name.startsWith("m") ? "master" : ""}`;
 export const pod = (
@@ -44,7 +45,7 @@ export const pod = (
   waits = "",
   created = "2026-01-01T00:00:00Z",
 ) => `pod|kube-system|${name}|${ready}|${phase}|m1|${waits}|${created}`;
-export const lease = (name: string, renewed = now()) => `lease|kube-system|${name}|m1_1234|${renewed}|15`;
+export const lease = (name: string, renewed = "@0@") => `lease|kube-system|${name}|m1_1234|${renewed}|15`;
 const masterPods = (master: string) =>
   ["kube-apiserver", "kube-controller-manager", "kube-scheduler"].map((part) => pod(`${part}-${master}`));
 
@@ -78,6 +79,12 @@ export function healthy(): FakeCluster {
 }
 
 const KUBECTL = `#!/bin/bash
+facts() {
+  while IFS=@ read -r before ago after; do
+    [ -z "$ago" ] || ago=$(date -u -d "-$ago seconds" +%FT%TZ)
+    echo "$before$ago$after"
+  done <"$FAKE_CLUSTER/facts"
+}
 for address in $(cat "$FAKE_CLUSTER/mute"); do
   case "$*" in *--server=https://$address:*) [[ $* != *--server=*--server=* || $* = *--server=*--server=https://$address:* ]] && { echo "The connection was refused" >&2; exit 1; } ;; esac
 done
@@ -98,7 +105,7 @@ case "$*" in
 *"get persistentvolumeclaim"*) echo pvc-1 ;;
 *" patch "*) echo "$*" >>"$FAKE_CLUSTER/patched" ;;
 *"get secrets"*) cat "$FAKE_CLUSTER/tokens" ;;
-*" get "*) printf '%s\\n' "\${@: -1}" >"$FAKE_CLUSTER/template" && cat "$FAKE_CLUSTER/facts" ;;
+*" get "*) printf '%s\\n' "\${@: -1}" >"$FAKE_CLUSTER/template" && facts && sleep "$(<"$FAKE_CLUSTER/delay")" ;;
 *" wait "*) echo "$*" >>"$FAKE_CLUSTER/waited" ;;
 *" apply "*) cat >"$FAKE_CLUSTER/applied" ;;
 *" delete "*) echo "$*" >>"$FAKE_CLUSTER/deleted" ;;
@@ -140,6 +147,7 @@ function runChecks(
   const put = (name: string, lines: string[]) =>
     writeFileSync(join(folder, name), lines.map((line) => `${line}\n`).join(""));
   put("facts", cluster.facts);
+  put("delay", [String(cluster.delay ?? 0)]);
   put("tokens", cluster.tokens);
   put("pods", cluster.pods);
   put("logs", cluster.logs);

@@ -81,6 +81,11 @@ describe("judgeHosts", () => {
     assert.equal(judged(undefined, { clock: -4.9 })["clocks"], "fail differ: e2 by -5.0 s");
   });
 
+  it("does not take a host's slow answer for a wrong clock", () => {
+    assert.match(judged(undefined, { clock: 3.1, clockTolerance: 3 })["clocks"] ?? "", /^ok /);
+    assert.match(judged(undefined, { clock: 6.1, clockTolerance: 3 })["clocks"] ?? "", /^fail differ: e2 /);
+  });
+
   it("warns of a disk that fills up, and fails a nearly full one", () => {
     assert.equal(judged(replaced("w1", "41%", "85%"))["disks"], "warn filling: /var/lib of w1 85 %");
     assert.equal(judged(replaced("w1", "41%", "95%"))["disks"], "fail filling: /var/lib of w1 95 %");
