@@ -1,15 +1,31 @@
 #!/usr/bin/env bash
-# Makes dist/ for programs that use the package: components/ and ha/ as JavaScript with types, and the shell scripts, rules and
-# tables that the code reads from its own folder.
-# usage: build.sh [FOLDER]    default: dist
+# Makes dist/ for programs that use the package: components/, ha/ and policies/ as JavaScript with types, and the shell scripts,
+# rules, tables and checksums that the code reads from beside itself.
+# usage: build.sh [DIRECTORY]    default: dist
+#        build.sh --prepare      for npm, which calls it when it packs the package, also for an install from git
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")"
+readonly TSC=node_modules/typescript-native/bin/tsc
+
+if [ "${1:-}" = --prepare ]; then
+  shift
+  # The checkout runs the TypeScript, so its own `npm ci` needs no build. That of a program which depends on the package does.
+  if [ "${npm_command:-}" = ci ] && [ "${INIT_CWD:-}" -ef . ]; then exit; fi
+fi
+if [ ! -e "$TSC" ]; then
+  echo "ha-kubernetes can't be built: $TSC is not there. Likely cause: its development dependencies are not installed. Next: in $PWD: npm ci --include=dev" >&2
+  exit 1
+fi
 
 out=${1:-dist}
 part=$(mktemp -d .build.XXXXXX)
 trap 'rm -rf "$part"' EXIT
-node_modules/typescript-native/bin/tsc -p tsconfig.build.json --outDir "$part"
-find components ha \( -name '*.sh' -o -name '*.gotmpl' -o -name charts.txt -o -path '*/rules/*.yaml' \) -exec cp --parents -t "$part" {} +
-chmod 0755 "$part"
+"$TSC" -p tsconfig.build.json --outDir "$part" >&2
+# By tar, as the cp of macOS has no --parents.
+find components ha charts policies -type f \( -name '*.sh' -o -name '*.gotmpl' -o -name charts.txt -o -path '*/rules/*.yaml' \
+  -o -name SHA256SUMS -o -name PulumiPolicy.yaml \) | tar -cf - -T - | tar -xf - -C "$part"
+# Pulumi compiles no TypeScript below node_modules.
+sed 's/"index\.ts"/"index.js"/' policies/package.json >"$part/policies/package.json"
+chmod 0755 "$part" "$part/ha/main.js"
 rm -rf "$out"
 mv "$part" "$out"

@@ -27,10 +27,10 @@ export interface HaClusterArgs {
   clusterId?: pulumi.Input<string>;
   /** Values of the secret config keys that the cluster's config names (`secretNames`), by key. */
   secrets?: NamedSecrets;
-  /** Calico's chart on this machine; by default the file that `npm run charts` fetches. */
+  /** Calico's chart on this machine; by default the file that `ha charts` fetches. */
   calicoChart?: ChartFile;
-  /** Chart of the Ceph CSI driver on this machine; by default the file that `npm run charts` fetches. */
+  /** Chart of the Ceph CSI driver on this machine; by default the file that `ha charts` fetches. */
   cephChart?: ChartFile;
-  /** Chart of the NFS CSI driver on this machine; by default the file that `npm run charts` fetches. */
+  /** Chart of the NFS CSI driver on this machine; by default the file that `ha charts` fetches. */
   nfsChart?: ChartFile;
 }

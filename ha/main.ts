@@ -2,6 +2,7 @@
 import { Command } from "commander";
 import { addAdopt } from "./adopt/adopt";
 import { addBackup } from "./backup/backup";
+import { addCharts } from "./charts/charts";
 import { messageOf } from "./shared/errors";
 import { addEtcd } from "./etcd/etcd";
 import { addHealth } from "./health/health";
@@ -34,6 +35,7 @@ addRestore(program);
 addRepair(program);
 addReboot(program);
 addAdopt(program);
+addCharts(program);
 
 program.parseAsync().catch((error: unknown) => {
   process.stderr.write(`ha: ${messageOf(error)}\n`);

@@ -4,11 +4,17 @@ import { basename, dirname, join } from "node:path";
 import { RunError } from "@pulumi/pulumi";
 import type { Chart } from "./charts";
 
+/** Checksums that the package brings; build.sh keeps their place relative to this file. */
+const PACKAGE_SUMS = join(__dirname, "..", "..", "charts", "SHA256SUMS");
+
+/** Command that downloads the charts: a checkout runs the TypeScript and has the npm script, an installed package is compiled and has `ha`. */
+const FETCH = __filename.endsWith(".ts") ? "npm run charts" : "node_modules/.bin/ha charts";
+
 /** File of a Helm chart on this machine. */
 export interface ChartFile {
   /** Path of the .tgz file, best relative to the project, as it is in the stack's state. Default: upstream's file name in charts/. */
   readonly path?: string;
-  /** sha256 of the file in hex. Default: the file's line in SHA256SUMS in the same folder, which `npm run charts` writes. */
+  /** sha256 of the file in hex. Default: the file's line in SHA256SUMS in the same directory, which `ha charts` writes, else the checksum that the package brings. */
   readonly sha256?: string;
 }
 
@@ -29,14 +35,15 @@ export function verifyChart(
   const path = chart.path ?? join("charts", file);
   if (!existsSync(path)) {
     throw new ChartError(
-      `${title}'s chart ${path} is not there. Likely cause: it was never fetched on this machine. Next: npm run charts.`,
+      `${title}'s chart ${path} is not there. Likely cause: it was never fetched on this machine. Next: ${FETCH}.`,
     );
   }
-  const pinned = chart.sha256 ?? pinnedSha256(path);
+  const sums = join(dirname(path), "SHA256SUMS");
+  const pinned = chart.sha256 ?? sha256In(sums, path) ?? sha256In(PACKAGE_SUMS, path);
   if (pinned === undefined) {
     throw new ChartError(
       `${title}'s chart ${path} has no pinned sha256. Likely cause: it was copied here by hand. ` +
-        `Next: npm run charts, and commit ${join(dirname(path), "SHA256SUMS")}.`,
+        `Next: ${FETCH}, and commit ${sums}.`,
     );
   }
   const sha256 = createHash("sha256").update(readFileSync(path)).digest("hex");
@@ -44,15 +51,14 @@ export function verifyChart(
     throw new ChartError(
       `${title}'s chart ${path} has sha256 ${sha256}, pinned is ${pinned}. ` +
         "Likely cause: the file was changed, or a proxy answered in its place. " +
-        "Next: delete it, and npm run charts; don't use it before both agree.",
+        `Next: delete it, and ${FETCH}; don't use it before both agree.`,
     );
   }
   return { path, sha256 };
 }
 
-/** The sha256 of a file in the SHA256SUMS of its folder, which has the format of `sha256sum`. */
-function pinnedSha256(path: string): string | undefined {
-  const sums = join(dirname(path), "SHA256SUMS");
+/** The sha256 of a file in a list that has the format of `sha256sum`. */
+function sha256In(sums: string, path: string): string | undefined {
   if (!existsSync(sums)) return undefined;
   const line = readFileSync(sums, "utf8")
     .split("\n")

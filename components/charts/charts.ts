@@ -8,6 +8,12 @@ const TITLES = {
   "csi-driver-nfs": "NFS CSI",
 } as const;
 
+/** Names of all charts. */
+export const CHART_NAMES = Object.keys(TITLES) as readonly ChartName[];
+
+/** Script that downloads charts into the directory charts of the current one. */
+export const FETCH_SCRIPT = join(__dirname, "scripts", "fetch-charts.sh");
+
 /** Name of an upstream chart that this package installs. */
 export type ChartName = keyof typeof TITLES;
 
@@ -21,7 +27,7 @@ export interface Chart {
   readonly file: string;
 }
 
-/** Finds a chart in charts.txt, the list that `npm run charts` uses too. */
+/** Finds a chart in charts.txt, the list that fetch-charts.sh uses too. */
 export function chartOf(name: ChartName): Chart {
   const line = readFileSync(join(__dirname, "charts.txt"), "utf8")
     .split("\n")

@@ -15,9 +15,9 @@ export interface StorageArgs {
   storage: StorageSpec;
   /** Values of the secret config keys that `storage.ceph` names. */
   secrets?: NamedSecrets;
-  /** Chart of the Ceph CSI driver on this machine; default: the file that `npm run charts` downloads. */
+  /** Chart of the Ceph CSI driver on this machine; default: the file that `ha charts` downloads. */
   cephChart?: ChartFile;
-  /** Chart of the NFS CSI driver on this machine; default: the file that `npm run charts` downloads. */
+  /** Chart of the NFS CSI driver on this machine; default: the file that `ha charts` downloads. */
   nfsChart?: ChartFile;
   /** Resources to wait for: nodes on which the provisioners can run. */
   after?: pulumi.Resource[];

@@ -1,148 +1,177 @@
 import { strict as assert } from "node:assert";
-import { execFileSync } from "node:child_process";
+import { createHash } from "node:crypto";
 import {
-  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   rmSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
-import { parse } from "yaml";
-import { read, ROOT } from "./markdown";
+import { join } from "node:path";
+import { RULES } from "../../policies/rules";
+import { runExample, type Result } from "./examples";
+import { Outside, policiesOf } from "./installed";
+import { pages, read, ROOT } from "./markdown";
 
-/** A resource that the example asked the engine for. */
-interface RegisteredResource {
-  readonly type: string;
-  readonly name: string;
-  readonly inputs: Record<string, unknown>;
-  readonly provider: string;
-}
+/** A version within the range of the package's peer dependency, but not the one that the checkout has. */
+const OWN_RANDOM = "4.21.6";
 
-/** What a program asked for, what it exported, and the scripts that it would copy to hosts. */
-interface Result {
-  readonly asked: RegisteredResource[];
-  readonly exported: Record<string, unknown>;
-  readonly scripts: string[];
-}
+const sha256 = (text: string): string => createHash("sha256").update(text).digest("hex");
+const packageIn = (project: string): string => join(project, "node_modules", "ha-kubernetes");
+const filesIn = (directory: string): string[] =>
+  readdirSync(directory, { recursive: true, encoding: "utf8" }).sort();
 
-interface Manifest {
-  readonly dependencies: Record<string, string>;
-}
-
-/** Runs a program against mocks, in a process of its own; prints its Result. */
-const RUNNER = `
-const pulumi = require("@pulumi/pulumi");
-const asked = [];
-pulumi.runtime.setAllConfig(JSON.parse(process.env.CONFIG));
-(async () => {
-  await pulumi.runtime.setMocks({
-    newResource: ({ type, name, inputs, provider }) => {
-      asked.push({ type, name, inputs, provider });
-      const made = type.startsWith("random:") ? { result: name } : type.startsWith("tls:") ? { certPem: name + " cert", privateKeyPem: name + " key", publicKeyPem: name + " pub", certRequestPem: name } : {};
-      return { id: name + "-id", state: { ...inputs, ...made } };
-    },
-    call: ({ inputs }) => inputs,
-  }, process.env.PROJECT, "test", false);
-  const exported = require("./index.ts");
-  await pulumi.runtime.disconnect();
-  const scripts = await Promise.all(asked.filter(({ inputs }) => inputs.source).map(({ inputs }) => inputs.source.path));
-  process.stdout.write(JSON.stringify({ asked, exported, scripts }));
-})();
-`;
-
-describe("example programs, from a packed copy of the package", function () {
-  let folder: string;
-  let program: string;
-  let own: string;
+describe("the package, installed outside the checkout", function () {
+  this.timeout(1_200_000);
+  let directory: string;
+  let outside: Outside;
+  const projects = { tarball: "", git: "" };
+  let installed: string[];
   let result: Result;
   let services: Result;
 
-  /** Puts a package's own dependencies beside it, those that are installed here. */
-  const link = ({ dependencies }: Manifest): void => {
-    for (const name of Object.keys(dependencies)) {
-      const at = join(program, "node_modules", name);
-      mkdirSync(dirname(at), { recursive: true });
-      if (!existsSync(at)) symlinkSync(join(ROOT, "node_modules", name), at);
-    }
-  };
-
-  const run = (command: string, args: string[], cwd: string, env: NodeJS.ProcessEnv = {}) =>
-    execFileSync(command, args, {
-      cwd,
-      env: { ...process.env, ...env },
-      encoding: "utf8",
-      maxBuffer: 64 << 20,
-      stdio: ["ignore", "pipe", "inherit"],
-    });
-
-  /** Copies an example there and runs it with its example config, and these secrets. */
-  const runExample = (project: string, to: string, secrets: Record<string, string> = {}): Result => {
-    cpSync(join(ROOT, "examples", project), to, {
-      recursive: true,
-      filter: (path) => !/node_modules|package-lock/.test(path),
-    });
-    writeFileSync(join(to, "runner.cjs"), RUNNER);
-    link(JSON.parse(read(`examples/${project}/package.json`)) as Manifest);
-    const stack = parse(read(`examples/${project}/Pulumi.dev.yaml`)) as { config: Record<string, unknown> };
-    const config = Object.entries({ ...stack.config, ...secrets }).map(([key, value]) => [
-      key,
-      typeof value === "string" ? value : JSON.stringify(value),
-    ]);
-    const loader = ["--require", require.resolve("tsx/cjs"), "runner.cjs"];
-    const env = { PROJECT: project, CONFIG: JSON.stringify(Object.fromEntries(config)) };
-    return JSON.parse(run(process.execPath, loader, to, env)) as Result;
-  };
-
   before(() => {
-    folder = mkdtempSync(join(tmpdir(), "ha-kubernetes-reuse-"));
-    program = join(folder, "program");
-    own = join(program, "node_modules", "ha-kubernetes");
-    run("bash", ["build.sh"], ROOT);
-    const packed = run(
-      "npm",
-      ["pack", "--ignore-scripts", "--silent", "--pack-destination", folder],
-      ROOT,
-    ).trim();
-    mkdirSync(own, { recursive: true });
-    run("tar", ["-xzf", join(folder, packed), "-C", own, "--strip-components=1"], folder);
-    // As npm would install them, but without a registry: what a manifest does not name can't be loaded.
-    link(JSON.parse(readFileSync(join(own, "package.json"), "utf8")) as Manifest);
-    result = runExample("reuse", program);
-    // Below the other, whose packages it finds.
-    services = runExample("services", join(program, "services"), {
+    directory = realpathSync(mkdtempSync(join(tmpdir(), "ha-kubernetes-reuse-")));
+    outside = new Outside(directory);
+    const { repository } = outside;
+    projects.git = outside.install("git", `git+file://${repository}`);
+    symlinkSync(join(ROOT, "node_modules"), join(repository, "node_modules"));
+    const tarball = outside.run(["npm", "pack", "--silent"], repository).trim();
+    rmSync(join(repository, "node_modules"));
+    projects.tarball = outside.install("tarball", join(repository, tarball), {
+      "@pulumi/random": OWN_RANDOM,
+    });
+    installed = filesIn(packageIn(projects.tarball));
+    result = runExample(outside, "reuse", join(projects.tarball, "reuse"));
+    services = runExample(outside, "services", join(projects.git, "services"), {
       "services:kubeconfig": "{}",
       "services:alertWebhook": "https://hooks.example.com",
     });
   });
 
-  after(() => rmSync(folder, { recursive: true, force: true }));
+  after(() => rmSync(directory, { recursive: true, force: true }));
 
-  it("are made of the package's files and of what it depends on by name, and of nothing else of this repository", () => {
-    const { files } = JSON.parse(read("package.json")) as { files: string[] };
+  it("has the same files from git as from a tarball, and no others after a program ran", () => {
+    assert.deepEqual(filesIn(packageIn(projects.git)), installed);
+    assert.deepEqual(filesIn(packageIn(projects.tarball)), installed);
+  });
+
+  it("has every script, rule and table beside the compiled code", () => {
+    const data = outside
+      .run(["git", "ls-files", "components", "ha", "policies", "charts"], outside.repository)
+      .split("\n")
+      .filter((file) => file !== "" && !/(\.ts|\.md|tsconfig\.json)$/.test(file));
+    assert(data.length > 50);
     assert.deepEqual(
-      readdirSync(own)
-        .filter((name) => !["package.json", "README.md"].includes(name))
-        .sort(),
-      [...files].sort(),
+      data.filter((file) => !installed.includes(`dist/${file}`)),
+      [],
     );
-    assert(!existsSync(join(program, "node_modules", "mocha")), "a development dependency is there");
   });
 
-  it("have the shell files, rules and templates that the components read", () => {
-    for (const folder of ["monitoring/rules", "storage/scripts", "checks/scripts"]) {
-      const packed = readdirSync(join(own, "dist", "components", folder)).sort();
-      assert(packed.length > 0);
-      assert.deepEqual(packed, readdirSync(join(ROOT, "components", folder)).sort());
-    }
+  it("lets a program import single files", () => {
+    const program =
+      'require("ha-kubernetes/dist/components/spec/quorum").quorum(5) + require("ha-kubernetes/package.json").name';
+    assert.equal(outside.run([process.execPath, "-p", program], projects.git), "3ha-kubernetes\n");
   });
 
-  describe("reuse", () => {
+  it("uses the program's own version of a Pulumi package", () => {
+    const found = require.resolve("@pulumi/random/package.json", { paths: [packageIn(projects.tarball)] });
+    assert.equal((JSON.parse(readFileSync(found, "utf8")) as { version: string }).version, OWN_RANDOM);
+    assert(!read("package.json").includes(OWN_RANDOM), "the checkout has the same version");
+  });
+
+  it("is built by npm ci of a program, but not by that of the checkout", () => {
+    const prepare = (from: string) =>
+      outside.attempt(["bash", "build.sh", "--prepare"], outside.repository, {
+        npm_command: "ci",
+        INIT_CWD: from,
+      });
+    assert.equal(prepare(outside.repository).status, 0);
+    // The repository has no compiler.
+    assert.match(prepare(projects.git).stderr, /can't be built.* npm ci/);
+  });
+
+  for (const way of ["tarball", "git"] as const)
+    describe(`from ${way === "git" ? "git" : "a tarball"}`, () => {
+      it("brings one copy of each Pulumi package, and no development tools", () => {
+        const lock = readFileSync(join(projects[way], "package-lock.json"), "utf8");
+        const paths = Object.keys((JSON.parse(lock) as { packages: object }).packages);
+        assert.deepEqual(
+          paths.filter((path) => /@pulumi\/[^/]+$/.test(path)),
+          ["command", "kubernetes", "policy", "pulumi", "random", "tls"].map(
+            (name) => `node_modules/@pulumi/${name}`,
+          ),
+        );
+        for (const tool of ["mocha", "tsx", "typescript-native"])
+          assert(!existsSync(join(projects[way], "node_modules", tool)), tool);
+      });
+
+      it("has ha, which asks Pulumi for the stack", () => {
+        const { status, stderr } = outside.attempt(["node_modules/.bin/ha", "health"], projects[way], {
+          PULUMI_SAYS: "{}",
+        });
+        assert.match(stderr, /Next: .*pulumi up/);
+        assert.equal(status, 3);
+      });
+
+      it("has a policy pack that serves every rule", async () => {
+        const served = await policiesOf(join(packageIn(projects[way]), "dist", "policies"));
+        assert.deepEqual(served, ["plan", ...RULES.map(({ name }) => name)]);
+      });
+    });
+
+  describe("charts", () => {
+    const verify = (name: string): string => {
+      const program = `const { verifyChart } = require("ha-kubernetes/dist/components/charts/chartFile.js");
+        try { verifyChart(require("ha-kubernetes/dist/components/charts/charts.js").chartOf("${name}")).sha256 } catch (error) { error.message }`;
+      return outside.run([process.execPath, "-p", program], projects.git).trim();
+    };
+    /** Puts a chart on a mirror in the test's directory, and returns the chart's file name. */
+    const publish = (name: string): string => {
+      const line = read("components/charts/charts.txt")
+        .split("\n")
+        .find((text) => text.startsWith(`${name} `));
+      const [, , file, path] = line!.split(" ");
+      mkdirSync(join(directory, "mirror", path!, ".."), { recursive: true });
+      writeFileSync(join(directory, "mirror", path!), name);
+      return file!;
+    };
+    const mirror = (): string[] => ["--mirror", `file://${directory}/mirror`];
+
+    it("come by the command that the error advises", () => {
+      const [, advice] = /is not there.* Next: (.*)\.$/.exec(verify("tigera-operator")) ?? [];
+      const file = publish("tigera-operator");
+      // A checkout that has downloaded this chart has its checksum too.
+      mkdirSync(join(projects.git, "charts"), { recursive: true });
+      writeFileSync(join(projects.git, "charts", "SHA256SUMS"), `${sha256("tigera-operator")}  ${file}\n`);
+      outside.run([...advice!.split(" "), "tigera-operator", ...mirror()], projects.git);
+      assert.equal(verify("tigera-operator"), sha256("tigera-operator"));
+    });
+
+    it("are refused if they differ from the package's checksums, downloaded or copied", () => {
+      const file = publish("ceph-csi-rbd");
+      const pinned = read("charts/SHA256SUMS")
+        .split("\n")
+        .find((line) => line.endsWith(file))!
+        .slice(0, 64);
+      const { status, stderr } = outside.attempt(
+        ["node_modules/.bin/ha", "charts", "ceph-csi-rbd", ...mirror()],
+        projects.git,
+      );
+      assert.equal(status, 3);
+      assert(stderr.includes(pinned), stderr);
+      assert(!existsSync(join(projects.git, "charts", file)));
+      writeFileSync(join(projects.git, "charts", file), "copied");
+      assert(verify("ceph-csi-rbd").includes(`pinned is ${pinned}`));
+    });
+  });
+
+  describe("the example reuse", () => {
     it("registers a script and its phases for each etcd host, and none for other hosts", () => {
       const remote = result.asked.filter(({ type }) => type.startsWith("command:remote:"));
       assert.deepEqual(
@@ -186,7 +215,7 @@ describe("example programs, from a packed copy of the package", function () {
     });
   });
 
-  describe("services", () => {
+  describe("the example services", () => {
     it("installs monitoring and logs through the given provider only", () => {
       const made = services.asked.filter(({ type }) => type.startsWith("kubernetes:"));
       assert.deepEqual(
@@ -206,9 +235,24 @@ describe("example programs, from a packed copy of the package", function () {
     });
   });
 
-  it("fit the package's types", () => {
+  it("has the types that the examples need", () => {
     const types = ["--typeRoots", join(ROOT, "node_modules", "@types"), "--types", "node"];
     const tsc = join(ROOT, "node_modules", "typescript-native", "bin", "tsc");
-    for (const at of [program, join(program, "services")]) run(tsc, ["-p", "tsconfig.json", ...types], at);
+    for (const at of [join(projects.tarball, "reuse"), join(projects.git, "services")])
+      outside.run([tsc, "-p", "tsconfig.json", ...types], at);
+  });
+});
+
+describe("pages and messages", () => {
+  it("advise no command that would fetch another's package from the registry", () => {
+    const fetches = /\b(npx|npm (exec|x|install|i)|dlx|bunx)( +-[\w=-]*)* +ha(-kubernetes)?(?![\w./-])/;
+    const sources = ["components", "ha", "policies"]
+      .flatMap((part) => filesIn(join(ROOT, part)).map((file) => join(part, file)))
+      .filter((file) => /\.(ts|sh|yaml)$/.test(file));
+    const files = [...pages().map(({ file }) => file), ...sources];
+    assert.deepEqual(
+      files.filter((file) => fetches.test(read(file))),
+      [],
+    );
   });
 });

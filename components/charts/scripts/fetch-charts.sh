@@ -7,9 +7,11 @@ set -euo pipefail
 #
 # NAME: a chart in charts.txt; default: all of them.
 # BASE: URL of a mirror with the same paths, for example https://mirror.example.com; default: upstream's servers.
-# A pinned file must have the same sha256 again. A new file is pinned as it was downloaded: compare its sum with upstream's, and commit it.
+# A file that the project or else the package has pinned must have that sha256.
+# Any other file is pinned as it was downloaded: compare its sum with upstream's, and commit it.
 
 table=$(dirname "${BASH_SOURCE[0]}")/../charts.txt
+package_sums=$(dirname "${BASH_SOURCE[0]}")/../../../charts/SHA256SUMS
 
 main() {
   local base=https:/ names=() known word failed=0 name version file address index
@@ -37,7 +39,8 @@ main() {
 
 # fetch_chart URL FILE VERSION INDEX
 fetch_chart() {
-  local url=$1 file=$2 sum pinned status=0
+  local url=$1 file=$2 sum sums pinned status=0
+  echo "downloading $url"
   curl -fsSL --retry 3 --connect-timeout 10 -o "$part" "$url" || status=$?
   if [ "$status" -ne 0 ]; then
     echo "$url can't be fetched (curl exit code $status). Likely cause: no way there from this machine. Next: name your own server, or copy the file to charts/$file and run: (cd charts && sha256sum $file >>SHA256SUMS)" >&2
@@ -45,9 +48,12 @@ fetch_chart() {
   fi
   sum=$(sha256sum "$part")
   sum=${sum%% *}
-  pinned=$(awk -v file="$file" '$2 == file { print $1 }' charts/SHA256SUMS)
+  for sums in charts/SHA256SUMS "$package_sums"; do
+    pinned=$(awk -v file="$file" '$2 == file { print $1 }' "$sums") || return 1
+    [ -z "$pinned" ] || break
+  done
   if [ -n "$pinned" ] && [ "$pinned" != "$sum" ]; then
-    echo "$url has sha256 $sum, charts/SHA256SUMS says $pinned. Likely cause: the file was changed, or a proxy answered in its place. Next: don't use it; compare with $4" >&2
+    echo "$url has sha256 $sum, $sums says $pinned. Likely cause: the file was changed, or a proxy answered in its place. Next: don't use it; compare with $4" >&2
     return 1
   fi
   chmod 0644 "$part" && mv -f "$part" "charts/$file" || return 1

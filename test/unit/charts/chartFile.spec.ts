@@ -164,12 +164,16 @@ describe("a chart on this machine", () => {
     });
 
     it("downloads all charts by default, and continues when one fails", () => {
+      // The project's own lines come before the package's checksums of upstream's files.
+      const own = `${sha256("nfs")}  csi-driver-nfs-4.13.4.tgz\n${sha256("ceph")}  ceph-csi-rbd-3.17.1.tgz\n`;
+      writeFileSync(join(folder, "charts", "SHA256SUMS"), own);
       publish("chart");
       publishAt("kubernetes-csi.github.io/csi-driver-nfs", "csi-driver-nfs-4.13.4.tgz", "nfs");
       const { status, stderr } = fetch();
       assert.equal(status, 1);
       assert.match(stderr, /^curl: [^\n]*\nfile:\S+ceph-csi-rbd-3\.17\.1\.tgz can't be fetched[^\n]*\n$/);
-      assert.equal(sums(), `${sha256("chart")}  ${NAME}\n${sha256("nfs")}  csi-driver-nfs-4.13.4.tgz\n`);
+      assert.equal(sums(), `${own}${sha256("chart")}  ${NAME}\n`);
+      assert(existsSync(join(folder, "charts", "csi-driver-nfs-4.13.4.tgz")));
       publishAt("ceph.github.io/csi-charts/rbd", "ceph-csi-rbd-3.17.1.tgz", "ceph");
       assert.equal(fetch().status, 0);
       assert.equal(
