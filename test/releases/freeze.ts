@@ -19,9 +19,10 @@ import { parse } from "yaml";
 import { meaningOf, type Example } from "./support/examples";
 import { exportsProgram } from "./support/exportsProgram";
 import { RELEASES, ROOT } from "./support/releases";
+import { runProgram, STATE_EXAMPLES } from "./support/state";
 import { surfaceOf } from "./support/surface";
 
-function main([format = "", commit, ...more]: string[]): void {
+async function main([format = "", commit, ...more]: string[]): Promise<void> {
   if (!/^[1-9]\d*$/.test(format) || commit === undefined || more.length > 0)
     throw new Error("usage: npx tsx test/releases/freeze.ts FORMAT COMMIT, where FORMAT is a number");
   const target = join(RELEASES, format);
@@ -37,7 +38,7 @@ function main([format = "", commit, ...more]: string[]): void {
     execFileSync("tar", ["-xf", "source.tar"], { cwd: release });
     symlinkSync(join(ROOT, "node_modules"), join(release, "node_modules"));
     const files = git("ls-tree", "-r", "--name-only", id).split("\n");
-    for (const [name, text] of Object.entries(fixtures(release, files, id))) {
+    for (const [name, text] of Object.entries(await fixtures(release, files, id))) {
       mkdirSync(dirname(join(target, name)), { recursive: true });
       writeFileSync(join(target, name), text);
       console.log(`wrote test/releases/${format}/${name}`);
@@ -48,7 +49,7 @@ function main([format = "", commit, ...more]: string[]): void {
 }
 
 /** Texts of the frozen files by their names. */
-function fixtures(release: string, files: string[], commit: string): Record<string, string> {
+async function fixtures(release: string, files: string[], commit: string): Promise<Record<string, string>> {
   const read = (file: string): string => readFileSync(join(release, file), "utf8");
   const header = `// Frozen from ${commit} by test/releases/freeze.ts. If it fails, fix the package, not this file.\n`;
   const examples = files
@@ -64,8 +65,12 @@ function fixtures(release: string, files: string[], commit: string): Record<stri
       header +
         read(file).replaceAll(/from "(\.\/components|ha-kubernetes)"/g, 'from "../../../../components"'),
     ]);
+  const states: Record<string, unknown> = {};
+  for (const { file, config } of examples)
+    if (STATE_EXAMPLES.includes(file)) states[file] = (await runProgram(release, config)).state;
   return {
     ...Object.fromEntries(programs),
+    "state.json": `${json(states, 3)}\n`,
     "examples.json": `${json(examples, 2)}\n`,
     "surface.json": `${json(surfaceOf(release), 2)}\n`,
     "exports.ts": header + exportsProgram(release),
@@ -83,9 +88,7 @@ function json(value: unknown, levels: number, indent = ""): string {
   return `${isList ? "[" : "{"}${lines.join(",")}\n${indent}${isList ? "]" : "}"}`;
 }
 
-try {
-  main(process.argv.slice(2));
-} catch (error) {
+main(process.argv.slice(2)).catch((error: unknown) => {
   console.error(`freeze: ${error instanceof Error ? error.message : String(error)}`);
   process.exitCode = 1;
-}
+});

@@ -1,0 +1,97 @@
+import { strict as assert } from "node:assert";
+import { CHECK_IMAGE } from "../../../../components/spec/artifacts";
+import { FORMAT } from "../../../../components/spec/record/record";
+import type { Shape } from "../../../../lab/labHosts";
+import { EXTERNAL, MASTERS, removeAll, STACKED, withNewHosts } from "../../support/cluster";
+import { ha, health } from "../../support/ha";
+import { apply, kubectl, waitFor, waitForNodes } from "../../support/kubectl";
+import { assertUpChangesNothing, failingUp, runOn, saveKubeconfig, up } from "../../support/lab";
+import { haOfRelease, RELEASED, upWithRelease, type Format } from "../../support/releases";
+import { SurvivalCheck } from "../../support/survivalCheck";
+import { eventually, scaled } from "../../support/timeouts";
+
+const POD_WITH_VOLUME = `
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: data, namespace: survival-check}
+spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: volume, namespace: survival-check}
+spec:
+  containers: [{name: pause, image: "${CHECK_IMAGE}", args: [pause], volumeMounts: [{name: data, mountPath: /data}]}]
+  volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]
+`;
+
+const inPod = (command: string) => kubectl("-n", "survival-check", "exec", "volume", "--", "sh", "-c", command);
+
+/** Nodes and the objects that Pulumi manages, with their uids, which are new if one was registered or created anew. */
+const uids = () =>
+  kubectl(
+    ...["get", "nodes,namespaces,deployments,daemonsets,storageclasses,persistentvolumeclaims", "-A"],
+    ...["-o", 'jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.uid}{"\\n"}{end}'],
+  ).then((text) => text.split("\n").filter((line) => !line.includes("ha-kubernetes")));
+
+/** Format 1 has other resources in each topology. Format 2 differs from today in both alike. */
+const CASES: [Format, Shape][] = [
+  [1, EXTERNAL],
+  [1, STACKED],
+  [2, STACKED],
+];
+
+for (const [format, shape] of CASES)
+  describe(`a cluster of format ${format} (${RELEASED[format]}) with ${shape.topology} etcd`, function () {
+    this.timeout(scaled(900) * 1000);
+    this.bail(true);
+    withNewHosts(shape);
+    after(removeAll);
+    let survival: SurvivalCheck, before: string[], snapshot: string | undefined;
+
+    it("is built by that release, and gets a Secret, pods and a volume", async () => {
+      await upWithRelease(format);
+      await saveKubeconfig();
+      survival = await SurvivalCheck.start();
+      await apply(POD_WITH_VOLUME);
+      await waitFor(180, "-n", "survival-check", "--for=condition=Ready", "pod/volume");
+      await inPod("echo kept >/data/file");
+      before = await uids();
+      // Format 1 had no backup.
+      if (format > 1) snapshot = await haOfRelease(format, "backup", "now");
+    });
+
+    if (format === 1 && shape === EXTERNAL)
+      it("is refused by format 2, which leaves resources of its own in the state", async () => {
+        assert.match(await failingUp(() => upWithRelease(2)), /belongs to another cluster/);
+      });
+
+    it("is carried on by a plain up, with its nodes, objects, pods and volume", async () => {
+      const { steps } = await up();
+      const gone = steps.filter(({ op, name }) => /delete|replace/.test(op) && !/-check$|-script$/.test(name));
+      assert.deepEqual(
+        gone.map(({ op, name }) => `${op} ${name}`),
+        [],
+      );
+      assert.deepEqual(await uids(), before);
+      await survival.assertSurvived(/^w\d web-/);
+      assert.equal((await inPod("cat /data/file")).trim(), "kept");
+      for (const host of [...MASTERS, "w1", "lb1"])
+        assert.equal(await runOn(host, "cat /var/lib/ha-kubernetes/format"), String(FORMAT), host);
+    });
+
+    it("is not changed by a second up", assertUpChangesNothing);
+
+    it("goes back to a snapshot, of that release if it had any, and is healthy then", async () => {
+      snapshot ??= (await ha("backup", "now")).stdout;
+      await kubectl("-n", "default", "create", "configmap", "newer");
+      const { code, output } = await ha("restore", "--yes", snapshot.trim());
+      assert.equal(code, 0, output);
+      assert.doesNotMatch(await kubectl("-n", "default", "get", "configmaps", "-o", "name"), /newer/);
+      await waitForNodes();
+      await survival.assertSurvived(/^w\d web-/);
+      await eventually(180, async () => {
+        const { code, findings } = await health();
+        assert(code === 0 || code === 1, JSON.stringify(findings));
+      });
+    });
+  });
