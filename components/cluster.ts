@@ -57,7 +57,7 @@ export class HaCluster extends pulumi.ComponentResource {
     // The oldest master of a new cluster is the first one, and the others may still be joining.
     const masters = cluster.living ? controlPlane.ready : controlPlane.api;
     const networkCheck = new NetworkCheck(
-      `${name}-network-check`,
+      `${name}-cni`,
       { cluster, privateKey, after: [network, ...masters, ...workers.ready] },
       child,
     );

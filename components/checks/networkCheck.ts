@@ -44,7 +44,7 @@ export class NetworkCheck extends pulumi.ComponentResource {
       // Calico's images are pulled one after the other, some hundred MB on every node.
       deadline: "1800",
     };
-    this.ready = [master.phase("check", { parameters }, args.after)];
+    this.ready = [master.phase("network", { parameters }, args.after)];
     this.registerOutputs();
   }
 }

@@ -37,7 +37,7 @@ export interface StepArgs extends Omit<PhaseArgs, "formerName"> {
 export type Resources = readonly pulumi.Resource[] | Promise<readonly pulumi.Resource[]>;
 
 /** Phases that `pulumi up` runs when their inputs have changed, each function `phase_PHASE` of a role's script. */
-export type Phase = "stage" | "apply" | "check" | "remove_lost" | "remove";
+export type Phase = "stage" | "apply" | "network" | "check" | "remove_lost" | "remove";
 
 /** Phases that run when the resource of another phase is deleted: `wipe` when the host has left the config, `release` with `pulumi destroy`. */
 const ON_DELETE: Partial<Record<Phase, "wipe" | "release">> = { stage: "wipe", remove: "release" };

@@ -47,7 +47,7 @@ describe("adding a worker", () => {
         changed: [
           name,
           `${name}-removal-edit`,
-          `${name}-network-check-master-check`,
+          `${name}-cni-master-network`,
           `${name}-removal-master-remove`,
           `${name}-checks-master-check`,
         ],
@@ -70,7 +70,7 @@ describe("adding a worker", () => {
     assert.deepEqual(changed, [
       "medium",
       "medium-removal-edit",
-      "medium-network-check-master-check",
+      "medium-cni-master-network",
       "medium-removal-master-remove",
       "medium-checks-master-check",
     ]);

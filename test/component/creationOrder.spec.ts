@@ -86,8 +86,8 @@ describe("order of a cluster with external etcd", () => {
   });
 
   it("starts the services' pods when the workers have a pod network, without the other masters", async () => {
-    const run = await exampleRun("small");
-    const check = "dev-network-check-master-check";
+    const run = await build({ ...example("small"), living: false });
+    const check = "dev-cni-master-network";
     const before = run.waitsFor(run.named(check));
     for (const name of ["dev-network-calico", "dev-worker-worker-3-apply"])
       assert.ok(before.includes(name), name);

@@ -22,7 +22,7 @@ describe("names of resources", () => {
         [
           ...expected,
           `${name}-checks-master`,
-          `${name}-network-check-master`,
+          `${name}-cni-master`,
           `${name}-removal-master`,
         ].sort(),
       );

@@ -40,7 +40,7 @@ def app: .metadata.labels["k8s-app"];
             | map(values | gsub("\\s+"; " ") | .[:300]) | join(": ")) as $words
           | "suspect \(.metadata.namespace)|\(.metadata.name)|\(.spec.nodeName // "no node")|\($container.name // "")|\($words)"))'
 
-phase_check() {
+phase_network() {
   local state="" line progress=$SECONDS start=$SECONDS pause=0.5
   local -A reached=()
   while :; do

@@ -49,7 +49,7 @@ describe("the wait for the pod network, with a real API server", () => {
     return cluster.host.run(
       {
         phase: `network_kubectl() { if [ "$1" = logs ]; then cat "/var/log/$5"; else ${cluster.api.kubectl("admin")} "$@"; fi; }
-          phase_check`,
+          phase_network`,
         shell: ["checks/scripts/pod-network.sh"],
       },
       [...calico, "nodes=w1,w2", "stall=1", "deadline=60", ...parameters],
