@@ -57,21 +57,24 @@ export async function runProgram(
   };
 }
 
+// One for all runs, as the paths of the hosts' scripts are below it and in the resources' inputs.
+const DIRECTORY = mkdtempSync(join(tmpdir(), "release-state-"));
+process.once("exit", () => rmSync(DIRECTORY, { recursive: true }));
+
 /** Runs a task in a directory that has a file for each chart of a checkout. */
 async function withCharts<T>(root: string, task: () => Promise<T>): Promise<T> {
-  const [project, directory] = [process.cwd(), mkdtempSync(join(tmpdir(), "release-state-"))];
+  const project = process.cwd();
   const files = new Set(
     readFileSync(join(root, "components/charts/charts.txt"), "utf8").match(/[\w.-]+\.tgz/g),
   );
   const sha256 = createHash("sha256").update("chart").digest("hex");
-  process.chdir(directory);
+  process.chdir(DIRECTORY);
   try {
-    mkdirSync("charts");
+    mkdirSync("charts", { recursive: true });
     for (const file of files) writeFileSync(join("charts", file), "chart");
     writeFileSync("charts/SHA256SUMS", [...files].map((file) => `${sha256}  ${file}\n`).join(""));
     return await task();
   } finally {
     process.chdir(project);
-    rmSync(directory, { recursive: true });
   }
 }
