@@ -241,6 +241,14 @@ describe("program of a stack", () => {
     await assert.rejects(program("large", config, { hook: "h", cephKey: "k" }, {}, false), /Calico's chart/);
   });
 
+  it("refuses a stack of a later release, without a stack trace", async () => {
+    await assert.rejects(program("small", undefined, {}, { builtWith: { format: "99" } }), (error: unknown) => {
+      assert.ok(pulumi.RunError.isInstance(error));
+      assert.match(error.message, /has format 99/);
+      return true;
+    });
+  });
+
   it("accepts fewer workers than its profile requires only after the cluster was built", async () => {
     const without = (config: Written) =>
       void (config.hosts = config.hosts.filter(({ role }) => role !== "worker"));

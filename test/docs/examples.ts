@@ -12,7 +12,7 @@ interface RegisteredResource {
   readonly provider: string;
 }
 
-/** What a program asked for, what it exported, and the scripts that it would copy to hosts. */
+/** What a program asked for, what it exported (of an async program only the names), and the scripts that it would copy to hosts. */
 export interface Result {
   readonly asked: RegisteredResource[];
   readonly exported: Record<string, unknown>;
@@ -29,11 +29,12 @@ pulumi.runtime.setAllConfig(JSON.parse(process.env.CONFIG));
     newResource: ({ type, name, inputs, provider }) => {
       asked.push({ type, name, inputs, provider });
       const made = type.startsWith("random:") ? { result: name } : type.startsWith("tls:") ? { certPem: name + " cert", privateKeyPem: name + " key", publicKeyPem: name + " pub", certRequestPem: name } : {};
-      return { id: name + "-id", state: { ...inputs, ...made } };
+      return { id: name + "-id", state: { ...inputs, ...made, outputs: {} } };
     },
     call: ({ inputs }) => inputs,
   }, process.env.PROJECT, "test", false);
-  const exported = require("./index.ts");
+  const program = require("./index.ts");
+  const exported = typeof program === "function" ? Object.fromEntries(Object.keys(await program()).map((name) => [name, true])) : program;
   await pulumi.runtime.disconnect();
   const scripts = await Promise.all(asked.filter(({ inputs }) => inputs.source).map(({ inputs }) => inputs.source.path));
   process.stdout.write(JSON.stringify({ asked, exported, scripts }));

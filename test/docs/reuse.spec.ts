@@ -34,6 +34,7 @@ describe("the package, installed outside the checkout", function () {
   let installed: string[];
   let result: Result;
   let services: Result;
+  let whole: Result;
 
   before(() => {
     directory = realpathSync(mkdtempSync(join(tmpdir(), "ha-kubernetes-reuse-")));
@@ -48,6 +49,7 @@ describe("the package, installed outside the checkout", function () {
     });
     installed = filesIn(packageIn(projects.tarball));
     result = runExample(outside, "reuse", join(projects.tarball, "reuse"));
+    whole = runExample(outside, "cluster", join(projects.tarball, "cluster"));
     services = runExample(outside, "services", join(projects.git, "services"), {
       "services:kubeconfig": "{}",
       "services:alertWebhook": "https://hooks.example.com",
@@ -171,6 +173,13 @@ describe("the package, installed outside the checkout", function () {
     });
   });
 
+  it("runs the example cluster, which reads its earlier run and has the outputs that the next one and ha need", () => {
+    const types = whole.asked.map(({ type }) => type);
+    for (const type of ["pulumi:pulumi:StackReference", "ha-kubernetes:index:HaCluster"]) assert(types.includes(type), type);
+    assert.match(whole.asked.find(({ name }) => name === "team")?.provider ?? "", /small-stacked-api/);
+    for (const name of ["access", "builtWith", "kubeconfig"]) assert(name in whole.exported, name);
+  });
+
   describe("the example reuse", () => {
     it("registers a script and its phases for each etcd host, and none for other hosts", () => {
       const remote = result.asked.filter(({ type }) => type.startsWith("command:remote:"));
@@ -238,7 +247,7 @@ describe("the package, installed outside the checkout", function () {
   it("has the types that the examples need", () => {
     const types = ["--typeRoots", join(ROOT, "node_modules", "@types"), "--types", "node"];
     const tsc = join(ROOT, "node_modules", "typescript-native", "bin", "tsc");
-    for (const at of [join(projects.tarball, "reuse"), join(projects.git, "services")])
+    for (const at of [join(projects.tarball, "cluster"), join(projects.tarball, "reuse"), join(projects.git, "services")])
       outside.run([tsc, "-p", "tsconfig.json", ...types], at);
   });
 });
