@@ -6,7 +6,7 @@ import type { HaClusterArgs } from "./clusterArgs";
 import { clusterHosts } from "./clusterHosts";
 import { clusterServices } from "./clusterServices";
 import { Network } from "./network";
-import type { ClusterSpec, HostSpec } from "./spec/types";
+import { planSummary } from "./planSummary";
 
 /** A highly available Kubernetes cluster on hosts that are reached over ssh. */
 export class HaCluster extends pulumi.ComponentResource {
@@ -86,24 +86,3 @@ export class HaCluster extends pulumi.ComponentResource {
  * 45 s, by pings on the connection.
  */
 const REQUEST_SECONDS = 300;
-
-/** Summary of the cluster, which previews show and policies read. */
-function planSummary(cluster: ClusterSpec): pulumi.Inputs {
-  const { profile, topology, hosts, loadBalancer, storage, monitoring, backup } = cluster;
-  const members = (list: readonly HostSpec[]) => list.map(({ name, rack, zone }) => ({ name, rack, zone }));
-  const all = Object.values(hosts).flat();
-  return {
-    profile,
-    topology,
-    masters: members(hosts.masters),
-    etcd: members(topology === "stacked" ? hosts.masters : hosts.etcd),
-    zones: [...new Set(all.flatMap(({ zone }) => zone ?? []))],
-    workers: hosts.workers.length,
-    loadBalancers: hosts.loadBalancers.length,
-    loadBalancerMode: loadBalancer.mode,
-    defaultClass: storage.defaultClass,
-    monitoring: monitoring.enabled,
-    receivers: Object.keys(monitoring.receivers).length,
-    backup: backup !== undefined,
-  };
-}

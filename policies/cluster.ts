@@ -1,3 +1,6 @@
+import { isAllowedCount, PAIR, type Counted } from "../components/spec/hosts/allowedCounts";
+import { formatRange, PROFILE_NAMES, PROFILES } from "../components/spec/profiles";
+import { quorum } from "../components/spec/quorum";
 import { at, listAt, textAt, type Planned, type Rule } from "./rule";
 
 const CLUSTER = "ha-kubernetes:index:HaCluster";
@@ -8,13 +11,27 @@ function ofCluster(judge: (props: Planned["props"]) => string[]): Rule["judge"] 
   return ({ type, props }) => (type === CLUSTER ? judge(props) : []);
 }
 
+/** Whether the cluster is running and in the middle of a replacement of hosts, which no policy may hold up. */
+function isReplacingHosts(props: Planned["props"]): boolean {
+  return at(props, "replacingHosts") === true;
+}
+
+/** The violation of a number of hosts that the config's rules would refuse. */
+function wrongCount(props: Planned["props"], counted: Counted, count: number, noun: string): string[] {
+  const profile = PROFILES[PROFILE_NAMES.find((name) => name === at(props, "profile")) ?? "small"];
+  if (isAllowedCount(counted, count, profile, isReplacingHosts(props))) return [];
+  const range = counted === "loadBalancers" ? { min: PAIR, max: PAIR } : profile[counted];
+  const odd = counted === "etcdMembers" && range.min < range.max ? ", and odd" : "";
+  return [`has ${count} ${noun}: make it ${formatRange(range)}${odd}`];
+}
+
 /** Violations of a rack or zone with more than half of the masters or etcd members. */
 function crowded(props: Planned["props"], domain: "rack" | "zone"): string[] {
   return ["masters", "etcd"].flatMap((group) => {
     const domains = listAt(props, group).map((host) => textAt(host, domain));
     return [...new Set(domains)].flatMap((name) => {
       const count = domains.filter((other) => other === name).length;
-      return name !== undefined && count * 2 > domains.length
+      return name !== undefined && count >= quorum(domains.length)
         ? [`has ${count} of ${domains.length} ${group} in ${domain} ${name}: put them into three ${domain}s`]
         : [];
     });
@@ -27,21 +44,21 @@ export const CLUSTER_RULES: readonly Rule[] = [
     name: "odd-quorum",
     level: "mandatory",
     description:
-      "There are 3 or 5 masters and etcd members: fewer tolerate no failure, and a fourth or sixth adds nothing.",
-    judge: ofCluster((props) =>
-      ["masters", "etcd"].flatMap((group) => {
-        const count = listAt(props, group).length;
-        return count > 0 && (count % 2 === 0 || count < 3)
-          ? [`has ${count} ${group === "etcd" ? "etcd members" : group}: make it 3 or 5`]
-          : [];
-      }),
-    ),
+      "The numbers of masters and etcd members fit the profile, and that of etcd members is odd; except while hosts are replaced.",
+    judge: ofCluster((props) => {
+      const [masters, members] = [listAt(props, "masters").length, listAt(props, "etcd").length];
+      return [
+        ...(masters > 0 ? wrongCount(props, "masters", masters, "masters") : []),
+        ...(members > 0 ? wrongCount(props, "etcdMembers", members, "etcd members") : []),
+      ];
+    }),
   },
   {
     name: "quorum-over-racks",
     level: "mandatory",
-    description: "No rack has more than half of the masters or etcd members, if the hosts have racks.",
-    judge: ofCluster((props) => crowded(props, "rack")),
+    description:
+      "No rack has more than half of the masters or etcd members, if the hosts have racks; except while hosts are replaced.",
+    judge: ofCluster((props) => (isReplacingHosts(props) ? [] : crowded(props, "rack"))),
   },
   {
     name: "quorum-over-zones",
@@ -54,13 +71,12 @@ export const CLUSTER_RULES: readonly Rule[] = [
   {
     name: "enough-hosts",
     level: "mandatory",
-    description: "A cluster has at least three workers and, with load balancers of its own, two of them.",
+    description:
+      "A cluster has the workers of its profile and, with load balancers of its own, two of them; except while hosts are replaced.",
     judge: ofCluster((props) => [
-      ...(Number(at(props, "workers") ?? 0) < 3
-        ? [`has ${Number(at(props, "workers"))} workers: make it 3 or more`]
-        : []),
-      ...(at(props, "loadBalancerMode") === "haproxy" && Number(at(props, "loadBalancers")) < 2
-        ? [`has ${Number(at(props, "loadBalancers"))} load balancer: make it 2`]
+      ...wrongCount(props, "workers", Number(at(props, "workers") ?? 0), "workers"),
+      ...(at(props, "loadBalancerMode") === "haproxy"
+        ? wrongCount(props, "loadBalancers", Number(at(props, "loadBalancers") ?? 0), "load balancers")
         : []),
     ]),
   },

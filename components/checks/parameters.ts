@@ -1,3 +1,4 @@
+import { etcdHosts } from "../spec/hosts/etcdHosts";
 import { pageSamples } from "../spec/services";
 import type { ClusterSpec, Cni } from "../spec/types";
 import {
@@ -22,8 +23,8 @@ const NETWORK_SETS: Record<Cni, string> = {
 
 /** Parameters of checks.sh that describe this cluster. */
 export function checkParameters(cluster: ClusterSpec): Record<string, string> {
-  const { masters, workers, etcd } = cluster.hosts;
-  const members = cluster.topology === "external" ? etcd : masters;
+  const { masters, workers } = cluster.hosts;
+  const members = etcdHosts(cluster);
   return {
     nodes: [...masters, ...workers].map((node) => node.name).join(","),
     version: cluster.versions.kubernetes,

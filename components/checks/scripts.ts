@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { QUORUM_SCRIPT } from "../host/quorumScript";
 import { shellQuote } from "../host/quote";
 import { shellFile } from "../host/script";
 import { CHECK_IMAGE } from "../spec/artifacts";
@@ -7,12 +8,9 @@ const pathOf = (file: string) => join(__dirname, "scripts", file);
 
 /** Shell files of the checks in their order; they have phase `check` and need {@link CHECK_VARIABLES}. */
 export const CHECK_SCRIPTS: readonly string[] = [
-  "cluster.sh",
-  "hosts.sh",
-  "workload.sh",
-  "network.sh",
-  "checks.sh",
-].map(pathOf);
+  QUORUM_SCRIPT,
+  ...["cluster.sh", "hosts.sh", "workload.sh", "network.sh", "checks.sh"].map(pathOf),
+];
 
 /**
  * Variables of the checks' script. CHECK_IMAGE is the image of the check pods. CHECK_FACTS is kubectl's template that prints one line for each

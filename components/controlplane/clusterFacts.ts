@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { Writable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
+import { seenIn } from "../host/advisedError";
 import { shellFile, shellQuote } from "../host";
 import { Remote } from "../host/remote";
 import type { HostSpec } from "../spec/types";
@@ -125,6 +126,5 @@ function parseFacts(text: string): ClusterFacts {
 
 function reason(error: unknown): string {
   const [first = error] = error instanceof AggregateError ? (error.errors as unknown[]) : [];
-  const message = first instanceof Error ? first.message : String(first);
-  return message.replace(/\. Next: .*/s, "").replaceAll("\n", "; ");
+  return seenIn(first).replaceAll("\n", "; ");
 }

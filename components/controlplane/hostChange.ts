@@ -1,3 +1,4 @@
+import { etcdRole } from "../spec/hosts/etcdHosts";
 import { quorum } from "../spec/quorum";
 import type { ClusterSpec, HostSpec } from "../spec/types";
 import type { ClusterFacts } from "./clusterFacts";
@@ -40,7 +41,7 @@ export function remainingBalancer(
 
 /** Those of the hosts that have a member of etcd. */
 export function memberHosts({ topology }: ClusterSpec, hosts: readonly HostSpec[]): HostSpec[] {
-  return hosts.filter(({ role }) => role === (topology === "stacked" ? "master" : "etcd"));
+  return hosts.filter(({ role }) => role === etcdRole(topology));
 }
 
 /** Names of the hosts whose members join or leave etcd; undefined if there are none. */
@@ -60,7 +61,7 @@ export function priceOf(
   { voters, nodes, balancerAnswers, problem }: ClusterFacts,
 ): { readonly lines: readonly string[]; readonly refusal?: string | undefined } {
   const members = memberChange(cluster, change);
-  const plan = members && voters && planMembers(voters, members);
+  const plan = members && voters && planMembers(voters, members, cluster.topology);
   const known = new Set(nodes.map(({ node }) => node));
   const balancer = remainingBalancer(cluster, change);
   const unknown = leavingNodes(change).filter((name) => !known.has(name));

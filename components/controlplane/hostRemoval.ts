@@ -3,7 +3,9 @@ import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import { MEMBERS_SCRIPT } from "../etcd/config";
 import { LIBRARY, RemoteHost, RoleScript, shellFile, type Resources } from "../host";
+import { QUORUM_SCRIPT } from "../host/quorumScript";
 import { fingerprint } from "../objects/fingerprint";
+import { etcdHosts } from "../spec/hosts/etcdHosts";
 import { oldestMaster } from "../spec/hosts/origins";
 import type { ClusterSpec } from "../spec/types";
 
@@ -29,11 +31,16 @@ export class HostRemoval extends pulumi.ComponentResource {
 
   constructor(name: string, args: HostRemovalArgs, opts?: pulumi.ComponentResourceOptions) {
     super("ha-kubernetes:index:HostRemoval", name, {}, opts);
-    const { hosts, lostHosts, topology } = args.cluster;
+    const { hosts, lostHosts } = args.cluster;
     const host = oldestMaster(args.cluster);
     if (!host) throw new Error("a cluster without masters can't remove hosts");
     const own = ["drain", "volumes", "leave-etcd", "remove-hosts"];
-    const shell = [LIBRARY, MEMBERS_SCRIPT, ...own.map((file) => join(__dirname, `scripts/${file}.sh`))];
+    const shell = [
+      LIBRARY,
+      QUORUM_SCRIPT,
+      MEMBERS_SCRIPT,
+      ...own.map((file) => join(__dirname, `scripts/${file}.sh`)),
+    ];
     const script = new RoleScript(
       `${name}-script`,
       { role: "removal", variables: {}, shell: shell.map(shellFile) },
@@ -45,7 +52,7 @@ export class HostRemoval extends pulumi.ComponentResource {
       { parent: this },
     );
     const names = (list: readonly { name: string }[]) => list.map((node) => node.name).join(",");
-    const members = topology === "stacked" ? hosts.masters : hosts.etcd;
+    const members = etcdHosts(args.cluster);
     const nodes = names([...hosts.masters, ...hosts.workers]);
     const declared = {
       members: members.map(({ address }) => address).join(","),

@@ -1,3 +1,4 @@
+import type { Topology } from "../spec/profiles";
 import { quorum } from "../spec/quorum";
 
 /** A voting member of etcd. */
@@ -14,7 +15,7 @@ export interface MemberChange {
   readonly lost: readonly string[];
   /** New hosts. They join before others leave, so that etcd never has fewer members than before. */
   readonly joining: readonly string[];
-  /** Other hosts that leave. If new ones join, dead ones of these leave before them, for the same reason. */
+  /** Other hosts that leave. If new ones join, dead ones of these leave before them, for the same reason. With external etcd they always do. */
   readonly leaving: readonly string[];
 }
 
@@ -36,12 +37,16 @@ export interface MemberPlan {
 }
 
 /** Plans a change of etcd's members, one at a time. Steps that an interrupted `up` has taken already are left out. */
-export function planMembers(members: readonly Voter[], change: MemberChange): MemberPlan {
+export function planMembers(
+  members: readonly Voter[],
+  change: MemberChange,
+  topology: Topology = "stacked",
+): MemberPlan {
   // A new member that is down comes from an interrupted join, which `up` repeats.
   const voters = members.filter(({ name, healthy }) => healthy || !change.joining.includes(name));
   const steps: MemberStep[] = [];
   let now = voters;
-  for (const { name, joins } of inOrder(change, voters)) {
+  for (const { name, joins } of inOrder(change, voters, topology)) {
     if (now.some((voter) => voter.name === name) === joins) continue;
     const next = joins ? [...now, { name, healthy: true }] : now.filter((voter) => voter.name !== name);
     const step = { name, joins, voters: next };
@@ -61,9 +66,10 @@ export function hasQuorum(voters: readonly Voter[]): boolean {
 function inOrder(
   { lost, joining, leaving }: MemberChange,
   voters: readonly Voter[],
+  topology: Topology,
 ): { name: string; joins: boolean }[] {
   const isDead = (name: string) => voters.some((voter) => voter.name === name && !voter.healthy);
-  const dead = joining.length > 0 ? leaving.filter(isDead) : [];
+  const dead = joining.length > 0 || topology === "external" ? leaving.filter(isDead) : [];
   const all = (names: readonly string[], joins: boolean) => names.map((name) => ({ name, joins }));
   return [...all([...lost, ...dead], false), ...all(joining, true), ...all(leaving, false)];
 }

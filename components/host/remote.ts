@@ -4,16 +4,17 @@ import { createInterface } from "node:readline";
 import { parsePrivateKey } from "sshpk";
 import { Client, type ClientChannel, type ConnectConfig, type ServerHostKeyAlgorithm } from "ssh2";
 import type { HostSpec, SshEndpoint } from "../spec/types";
+import { AdvisedError } from "./advisedError";
 import { shellQuote } from "./quote";
 
 /** Milliseconds between keepalive messages; after three unanswered ones ssh2 closes the connection. */
 const ALIVE_MS = 5_000;
 
 /** There is no ssh connection to a host. Its services may run nevertheless. */
-export class UnreachableError extends Error {}
+export class UnreachableError extends AdvisedError {}
 
 /** A command on a host failed. */
-export class RemoteError extends Error {
+export class RemoteError extends AdvisedError {
   constructor(
     host: string,
     /** Exit code; undefined if the connection broke or a signal ended the command. */
@@ -165,9 +166,10 @@ function handshake(name: string, ssh: SshEndpoint, options: ConnectConfig): Prom
 }
 
 function unreachable(name: string, { user, address, port }: SshEndpoint, reason: string): UnreachableError {
-  return new UnreachableError(
-    `${name}: no ssh connection to ${address}: ${reason}. Next: ssh -p ${port} ${user}@${address}`,
-  );
+  return new UnreachableError({
+    seen: `${name}: no ssh connection to ${address}: ${reason}`,
+    next: `ssh -p ${port} ${user}@${address}`,
+  });
 }
 
 /** Converts a key to OpenSSH's format: ssh2 can't read PKCS #8. */

@@ -1,6 +1,8 @@
 import { z } from "zod";
 import type { BuiltWith } from "./changes";
+import { isAllowedCount, PAIR } from "./hosts/allowedCounts";
 import type { HostSpec } from "./hosts/hosts";
+import { PROFILES } from "./profiles";
 import { hostsOf, onHosts, plural, type RuleProblem } from "./rules";
 import type { ClusterConfig } from "./schema";
 import { about, type DeepReadonly } from "./schemaHelpers";
@@ -52,9 +54,9 @@ export function* loadBalancerRule(config: ClusterConfig, living: boolean): Gener
   } else if (count === 0 && living) {
     const cure = "keep one until `pulumi up` has built another one";
     yield onHosts("error", seen, "would leave the API without its address", cure);
-  } else if (count === 1 && living) {
+  } else if (count < PAIR && isAllowedCount("loadBalancers", count, PROFILES[config.profile], living)) {
     yield onHosts("warning", seen, "has no partner: its loss takes the API away", "add 1 load balancer soon");
-  } else if (count !== 2) {
+  } else if (count !== PAIR) {
     const external = "write loadBalancer.mode: external for one that you already have";
     const cure = count > 2 ? `delete ${count - 2}` : `add ${2 - count}, or ${external}`;
     yield onHosts("error", seen, "where loadBalancer.mode haproxy has a pair of 2", cure);

@@ -1,4 +1,5 @@
 import { basename } from "node:path";
+import { quorum } from "../../components/spec/quorum";
 
 /** A snapshot of etcd, as `ha-kubernetes-etcd-backup list` prints it. */
 export interface Snapshot {
@@ -116,7 +117,7 @@ export function interruptedRestore(
   const notes = members.flatMap(({ started }) => started ?? []);
   const sharing = (note: string) => members.filter(({ unused, started }) => [unused, started].includes(note));
   // Notes of a minority are old ones: these members were down when their restore was completed.
-  const interrupted = notes.find((note) => sharing(note).length > members.length / 2);
+  const interrupted = notes.find((note) => sharing(note).length >= quorum(members.length));
   if (interrupted === undefined) return undefined;
   const name = interrupted.slice(interrupted.indexOf(" ") + 1);
   if (wanted !== undefined && ![wanted, `file ${basename(wanted)}`].includes(name)) return undefined;

@@ -2,6 +2,7 @@ import { confirm } from "../shared/confirm";
 import type { QueriedMember } from "./etcdMember";
 import { runPhase } from "../shared/phases";
 import type { Progress } from "../shared/progress";
+import { quorum } from "../../components/spec/quorum";
 
 /**
  * Replaces the data of one member by a copy from its peers: deletes its data, removes the member from the cluster and adds it again.
@@ -45,7 +46,7 @@ export function choose(name: string, members: readonly QueriedMember[]): Queried
   }
   const others = members.filter((member) => member !== damaged);
   const healthy = others.filter(isHealthy);
-  const needed = Math.floor(others.length / 2) + 1;
+  const needed = quorum(others.length);
   if (healthy.length >= needed) return damaged;
   process.exitCode = 2;
   throw new Error(

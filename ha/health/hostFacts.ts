@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { CHECK_SCRIPTS } from "../../components/checks/scripts";
+import { seenIn } from "../../components/host/advisedError";
 import { shellFile } from "../../components/host/script";
 import type { HostSpec } from "../../components/spec/types";
 import { messageOf } from "../shared/errors";
@@ -8,6 +9,8 @@ import type { Remote } from "../../components/host/remote";
 /** State of one host. */
 export interface HostFacts {
   readonly host: HostSpec;
+  /** `error` without its advice. */
+  readonly reason?: string;
   /** Why the host's state can't be read; then all other facts are empty. */
   readonly error?: string;
   /** Seconds by which the host's clock is ahead of this machine's. */
@@ -38,7 +41,7 @@ export async function askHost(remote: Remote, vip: string): Promise<HostFacts> {
     const script = [...certificates, join(__dirname, "scripts", "host-facts.sh")].map(shellFile).join("\n");
     return { ...parseFacts(host, await remote.run(`bash -s -- ${vip}`, { input: script })), clock };
   } catch (error) {
-    return { ...parseFacts(host, ""), error: messageOf(error) };
+    return { ...parseFacts(host, ""), error: messageOf(error), reason: seenIn(error) };
   }
 }
 

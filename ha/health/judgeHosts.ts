@@ -37,7 +37,7 @@ function hosts(unreachable: readonly HostFacts[], all: readonly HostFacts[]): Fi
   const [first] = unreachable;
   if (!first) return ok("hosts", `all ${all.length} answer by ssh`);
   const names = unreachable.map(({ host }) => host.name);
-  const reason = first.error?.replace(/\. Next: .*/s, "") ?? "";
+  const reason = first.reason ?? first.error ?? "";
   return fail(
     "hosts",
     `unreachable: ${listed(names)} (${reason})`,

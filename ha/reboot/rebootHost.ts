@@ -1,9 +1,10 @@
-import { messageOf } from "../shared/errors";
 import { etcdctl, moveLead } from "../etcd/etcdMember";
 import type { Hosts } from "../shared/hosts";
 import { runPhase } from "../shared/phases";
 import type { Progress } from "../shared/progress";
 import { answersBySsh, RemoteError, type Remote } from "../../components/host/remote";
+import { seenIn } from "../../components/host/advisedError";
+import { quorum } from "../../components/spec/quorum";
 import { retry } from "../shared/retry";
 
 /** Seconds to wait for the first answer by ssh, as an interrupted run may have rebooted the host a moment ago. */
@@ -61,14 +62,14 @@ export async function readyPeers({ host }: Remote, hosts: Hosts): Promise<Remote
   if (host.role === "worker") return [];
   const sameRole = hosts.all.filter((other) => other.host.role === host.role);
   const hasMember = hosts.members.some((member) => member.host.name === host.name);
-  const needed = hasMember ? Math.floor(sameRole.length / 2) + 1 : 1;
+  const needed = hasMember ? quorum(sameRole.length) : 1;
   const reasons: string[] = [];
   const check = async (other: Remote) => {
     try {
       await checkReady(other, hosts);
       return [other];
     } catch (error) {
-      reasons.push(messageOf(error).replace(/\. Next: .*/s, ""));
+      reasons.push(seenIn(error));
       return [];
     }
   };

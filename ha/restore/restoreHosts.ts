@@ -1,6 +1,7 @@
 import type { Hosts } from "../shared/hosts";
 import { runPhase } from "../shared/phases";
 import { answersBySsh, type Remote } from "../../components/host/remote";
+import { quorum } from "../../components/spec/quorum";
 import type { MemberData, Snapshot } from "../backup/snapshots";
 
 /** Hosts that take part in a restore, and names of those that don't. */
@@ -47,7 +48,7 @@ export async function reachableHosts(
     masters: masters.filter(answered),
     leftOut: all.filter((remote) => !answered(remote)).map(({ host }) => host.name),
   };
-  if (reachable.members.length <= members.length / 2)
+  if (reachable.members.length < quorum(members.length))
     throw new Error(
       `only ${reachable.members.length} of ${members.length} hosts of etcd are reachable, without ${reachable.leftOut.join(", ")}: ` +
         "a restored etcd needs more than half. Next: start those hosts",
@@ -60,7 +61,7 @@ export async function reachableHosts(
     );
   const installed = await withControlPlane(hosts, reachable.masters);
   if (hosts.access.topology === "external") return { ...reachable, masters: installed };
-  if (installed.length <= members.length / 2)
+  if (installed.length < quorum(members.length))
     throw new Error(
       "most masters were reinstalled, so there is no etcd to restore into. Next: docs/operations/masters-lost.md",
     );

@@ -2,6 +2,7 @@ import type { Access } from "../../components/access";
 import { Progress } from "./progress";
 import { readOutputs, type StackSelection } from "./stack";
 import { Remote } from "../../components/host/remote";
+import { etcdRole } from "../../components/spec/hosts/etcdHosts";
 
 /**
  * Hosts to connect to at once: an sshd, such as the jump host's, may refuse more than 10 unauthenticated connections (MaxStartups, see
@@ -25,9 +26,7 @@ export class Hosts {
 
   /** Hosts that run a member of etcd: the masters if etcd is stacked, else the hosts with the role etcd. */
   get members(): Remote[] {
-    return this.access.topology === "stacked"
-      ? this.masters
-      : this.all.filter(({ host }) => host.role === "etcd");
+    return this.all.filter(({ host }) => host.role === etcdRole(this.access.topology));
   }
 
   /** Hosts that are nodes of Kubernetes: masters and workers. */

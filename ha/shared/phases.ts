@@ -1,4 +1,5 @@
 import type { Readable, Writable } from "node:stream";
+import { AdvisedError } from "../../components/host/advisedError";
 import { shellQuote } from "../../components/host/quote";
 import { RemoteError, type Remote, type RunOptions } from "../../components/host/remote";
 
@@ -50,7 +51,7 @@ export async function runCommand(remote: Remote, command: string, options: RunOp
     return await remote.run(command, options);
   } catch (error) {
     if (error instanceof RemoteError && error.code === REASON_PRINTED)
-      throw new Error(error.stderr, { cause: error });
+      throw new AdvisedError(error.stderr, { cause: error });
     throw error;
   }
 }

@@ -36,7 +36,7 @@ check_etcd() {
     fi
     ! grep -q '^etcd_server_is_leader 1' "$work/etcd-$member" || leaders+=("$member")
   done
-  healthy=$((${#members[@]} - ${#bad[@]})) needed=$((${#members[@]} / 2 + 1))
+  healthy=$((${#members[@]} - ${#bad[@]})) needed=$(quorum_of "${#members[@]}")
   if [ "${#bad[@]}" -gt 0 ]; then
     finding fail etcd "$(listed "${bad[@]}")" "on that host: journalctl -u etcd -n 50, or on a master the files of etcd below /var/log/pods"
   else

@@ -74,5 +74,5 @@ quorum_without() {
     count=$((count + 1))
     ! member_healthy "$address" || healthy=$((healthy + 1))
   done <<<"$2"
-  [ "$healthy" -gt $((count / 2)) ]
+  [ "$healthy" -ge "$(quorum_of "$count")" ]
 }

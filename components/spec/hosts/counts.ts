@@ -2,6 +2,8 @@ import { formatRange, PROFILE_NAMES, PROFILES, type Profile, type Range, type To
 import { isEven, quorum, tolerated } from "../quorum";
 import { error, hostsOf, onHosts, plural, topologyOf, type RuleProblem } from "../rules";
 import type { ClusterConfig } from "../schema";
+import { isAllowedCount } from "./allowedCounts";
+import { etcdRole } from "./etcdHosts";
 
 /** Numbers of hosts; with stacked topology the masters are the etcd members. */
 type Counts = Readonly<Record<"masters" | "workers" | "etcdMembers", number>>;
@@ -21,7 +23,7 @@ export function* counts(config: ClusterConfig, living: boolean): Generator<RuleP
   const etcd = hostsOf(config, "etcd").length;
   const masters = hostsOf(config, "master").length;
   const workers = hostsOf(config, "worker").length;
-  const seen: Counts = { masters, workers, etcdMembers: stacked ? masters : etcd };
+  const seen: Counts = { masters, workers, etcdMembers: hostsOf(config, etcdRole(topology)).length };
   yield* inRange(config, "masters", seen, topology, living);
   yield* inRange(config, "workers", seen, topology, living);
   if (!stacked) yield* inRange(config, "etcdMembers", seen, topology, living);
@@ -49,19 +51,12 @@ function* inRange(
     missing > 0
       ? `add ${plural(missing, NOUNS[counted])}`
       : `delete ${plural(count - range.max, NOUNS[counted])}`;
-  if (living && missing > 0 && (count > 0 || counted === "workers")) {
-    const cure = `${change} soon: the cluster has less redundancy than its profile promises`;
-    yield onHosts("warning", seen, message, cure);
-    return;
-  }
-  // A replacement may join in one `up`, and the old host leave in the next.
-  if (living && count === range.max + 1 && counted !== "workers") {
-    yield onHosts(
-      "warning",
-      seen,
-      message,
-      `${change} soon: the profile allows one more only for a replacement`,
-    );
+  if (isAllowedCount(counted, count, PROFILES[config.profile], living)) {
+    const reason =
+      missing > 0
+        ? "the cluster has less redundancy than its profile promises"
+        : "the profile allows one more only for a replacement";
+    yield onHosts("warning", seen, message, `${change} soon: ${reason}`);
     return;
   }
   if (living && count === 0) {
@@ -101,7 +96,8 @@ function* evenMembers(
   if (isEven(etcdMembers) && within(etcdMembers, profile.etcdMembers)) {
     const message = `are an even number: the quorum is ${quorum(etcdMembers)}, so they survive the loss of ${tolerated(etcdMembers)}, as ${etcdMembers - 1} do`;
     const cure = `use ${etcdMembers - 1} or ${etcdMembers + 1}`;
-    yield onHosts(living ? "warning" : "error", plural(etcdMembers, "etcd member"), message, cure);
+    const allowed = isAllowedCount("etcdMembers", etcdMembers, profile, living);
+    yield onHosts(allowed ? "warning" : "error", plural(etcdMembers, "etcd member"), message, cure);
   }
   if (!stacked && isEven(masters) && within(masters, profile.masters)) {
     const message = "are an even number, which is allowed with external etcd, but not tried";

@@ -69,6 +69,7 @@ describe("judgeHosts", () => {
   it("names an unreachable host, a failed service and a wrong clock", () => {
     const unreachable = judged(undefined, {
       error: "e2: no ssh connection to 192.168.10.202: timeout. Next: ssh",
+      reason: "e2: no ssh connection to 192.168.10.202: timeout",
     });
     assert.equal(
       unreachable["hosts"],

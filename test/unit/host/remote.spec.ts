@@ -3,6 +3,7 @@ import { createPrivateKey } from "node:crypto";
 import { Readable, Writable } from "node:stream";
 import { compactKey } from "../../../components/host/privateKey";
 import type { SshEndpoint } from "../../../components/spec/types";
+import { seenIn } from "../../../components/host/advisedError";
 import { Remote, RemoteError, UnreachableError } from "../../../components/host/remote";
 import { freePort, startSshd, type Sshd } from "../../plugins/support/sshd";
 import { need } from "../support/programs";
@@ -78,6 +79,7 @@ describe("Remote", () => {
     assert.equal(sshd.logins(), before);
     const silent = remote({ port: await freePort() }).run("true");
     await assert.rejects(silent, /e1: no ssh connection to 127\.0\.0\.1: .*ECONNREFUSED.* Next: ssh -p/);
+    assert.match(await silent.catch(seenIn), /ECONNREFUSED [\d.:]+$/);
   });
 
   it("rejects when the connection is cut while a command runs", async () => {

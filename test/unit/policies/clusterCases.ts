@@ -35,11 +35,13 @@ const KEY = "ssh-ed25519 AAAA";
 export const CLUSTER_CASES: Cases = {
   "odd-quorum": {
     breaks: [cluster({ masters: hosts(4) })],
-    says: /^has 4 masters: make it 3 or 5$/,
+    says: /^has 4 masters: make it 3$/,
     keeps: [cluster(), cluster({ etcd: [] })],
     also: [
-      [cluster({ etcd: hosts(2) }), /^has 2 etcd members: make it 3 or 5$/],
-      [cluster({ masters: hosts(1) }), /^has 1 masters: make it 3 or 5$/],
+      [cluster({ etcd: hosts(2) }), /^has 2 etcd members: make it 3$/],
+      [cluster({ profile: "medium", etcd: hosts(4) }), /^has 4 etcd members: make it 3 to 5, and odd$/],
+      [cluster({ replacingHosts: true, masters: hosts(5) }), /^has 5 masters/],
+      [cluster({ masters: hosts(1) }), /^has 1 masters: make it 3$/],
     ],
   },
   "quorum-over-racks": {
@@ -66,9 +68,9 @@ export const CLUSTER_CASES: Cases = {
   },
   "enough-hosts": {
     breaks: [cluster({ loadBalancers: 1 })],
-    says: /^has 1 load balancer: make it 2$/,
+    says: /^has 1 load balancers: make it 2$/,
     keeps: [cluster(), cluster({ loadBalancers: 0, loadBalancerMode: "external" })],
-    also: [[cluster({ workers: 2 }), /^has 2 workers: make it 3 or more$/]],
+    also: [[cluster({ workers: 2 }), /^has 2 workers: make it 3 to 10$/]],
   },
   "monitoring-on": {
     breaks: [cluster({ monitoring: false })],
