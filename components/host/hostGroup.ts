@@ -18,6 +18,8 @@ export interface GroupArgs {
   rollout: Rollout;
   /** Resources that must be ready before any host's phase `apply`; none by default. */
   after?: Resources;
+  /** Names that the two phases had in stacks of format 1; none by default. */
+  formerNames?: { readonly stage: string; readonly apply: string };
   /** Parameters and secrets of a host's phase `stage`. */
   stage: (host: HostSpec) => PhaseArgs;
   /** Parameters and secrets of a host's phase `apply`. */
@@ -41,21 +43,25 @@ export function addressesOfOthers(hosts: readonly HostSpec[], host: HostSpec): s
  * - `wipe`, when the host leaves the config.
  */
 export abstract class HostGroup extends pulumi.ComponentResource {
-  /** Registers the phases of all hosts. Returns the phases `stage` and `apply`, each in the order of `hosts`. */
+  /** Registers the phases of all hosts. Returns the phases `stage` and `apply` and the hosts, each in the order of `hosts`. */
   protected rollOut(
     name: string,
     args: GroupArgs,
-  ): { staged: pulumi.Resource[]; applied: pulumi.Resource[] } {
+  ): { staged: pulumi.Resource[]; applied: pulumi.Resource[]; remotes: RemoteHost[] } {
     const remoteHost = (host: HostSpec) =>
       new RemoteHost(
         `${name}-${host.name}`,
         { host, privateKey: args.privateKey, script: args.script },
         { parent: this },
       );
+    const { stage: formerStage, apply: formerApply } = args.formerNames ?? {};
     // Only the phase whose deletion would wipe the host. Pulumi forgets the others without a call.
-    for (const remote of (args.lost ?? []).map(remoteHost)) remote.phase("stage");
+    for (const remote of (args.lost ?? []).map(remoteHost))
+      remote.phase("stage", { formerName: formerStage });
     const remotes = args.hosts.map(remoteHost);
-    const staged = remotes.map((remote) => remote.phase("stage", args.stage(remote.host)));
+    const staged = remotes.map((remote) =>
+      remote.phase("stage", { ...args.stage(remote.host), formerName: formerStage }),
+    );
     const applied: pulumi.Resource[] = [];
     for (const [index, before] of predecessors(remotes.length, args.rollout).entries()) {
       const remote = remotes[index] as RemoteHost;
@@ -65,8 +71,8 @@ export abstract class HostGroup extends pulumi.ComponentResource {
       ];
       const { after = [] } = args;
       const all = after instanceof Promise ? after.then((others) => [...own, ...others]) : [...own, ...after];
-      applied.push(remote.phase("apply", args.apply(remote.host), all));
+      applied.push(remote.phase("apply", { ...args.apply(remote.host), formerName: formerApply }, all));
     }
-    return { staged, applied };
+    return { staged, applied, remotes };
   }
 }

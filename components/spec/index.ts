@@ -1,11 +1,12 @@
 export * from "./types";
 export type { NodePort, PodPort, ScrapeTarget } from "./scrapeTarget";
-export { builtWith, type BuiltWith } from "./changes";
+export { builtWith, readRecord, type BuiltWith } from "./record/builtWith";
+export type { ClusterRecord } from "./record/record";
 export type { OwnCas } from "./ownCas";
 export { parseCluster, parseServices, type ParseOptions } from "./parse";
 export { secretNames } from "./secretNames";
 export { ConfigError, formatProblems } from "./problems";
-export { PROFILES, PROFILE_NAMES, type Profile, type Range } from "./profiles";
+export { PROFILE_NAMES, type Range } from "./profiles";
 export {
   DEFAULT_KUBERNETES_VERSION,
   KUBERNETES_VERSIONS,
