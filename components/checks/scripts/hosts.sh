@@ -120,6 +120,7 @@ certificates_here() {
   local file
   for file in /etc/kubernetes/pki/*.crt /etc/kubernetes/pki/etcd/*.crt /etc/etcd/pki/*.crt /etc/haproxy/*.crt \
     /var/lib/kubelet/pki/kubelet-client-current.pem /var/lib/kubelet/pki/kubelet-server-current.pem; do
+    # shellcheck disable=SC2094
     [ ! -r "$file" ] || certificate_end "$file" <"$file"
   done
   for file in "$@" /etc/kubernetes/{controller-manager,scheduler}.conf; do
