@@ -36,7 +36,7 @@ check_etcd() {
     fi
     ! grep -q '^etcd_server_is_leader 1' "$work/etcd-$member" || leaders+=("$member")
   done
-  healthy=$((${#members[@]} - ${#bad[@]})) needed=$((${#members[@]} / 2 + 1))
+  healthy=$((${#members[@]} - ${#bad[@]})) needed=$(quorum_of "${#members[@]}")
   if [ "${#bad[@]}" -gt 0 ]; then
     finding fail etcd "$(listed "${bad[@]}")" "on that host: journalctl -u etcd -n 50, or on a master the files of etcd below /var/log/pods"
   else
@@ -120,6 +120,7 @@ certificates_here() {
   local file
   for file in /etc/kubernetes/pki/*.crt /etc/kubernetes/pki/etcd/*.crt /etc/etcd/pki/*.crt /etc/haproxy/*.crt \
     /var/lib/kubelet/pki/kubelet-client-current.pem /var/lib/kubelet/pki/kubelet-server-current.pem; do
+    # shellcheck disable=SC2094
     [ ! -r "$file" ] || certificate_end "$file" <"$file"
   done
   for file in "$@" /etc/kubernetes/{controller-manager,scheduler}.conf; do
