@@ -24,17 +24,17 @@ config:
       # Masters
       - name: master-1
         address: 192.168.10.101
-        role: master
+        role: control-plane
         ssh:
           hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIF1MDDkQBkQUoA7OwALeq9/QsuB06vUuYdEQB1n8N+gg
       - name: master-2
         address: 192.168.10.102
-        role: master
+        role: control-plane
         ssh:
           hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIDW4mjaKL/iX86jDzdbAo/TQpoyj4glG54A9+wvBjJec
       - name: master-3
         address: 192.168.10.103
-        role: master
+        role: control-plane
         ssh:
           hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIEtDXYZATIH20vuBWV8zRO3meAlWPnAFkwVAjhJIHrfo
       # etcd

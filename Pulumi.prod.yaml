@@ -72,7 +72,7 @@ config:
       # Masters
       - name: master-1
         address: 192.168.10.101
-        role: master
+        role: control-plane
         rack: rack-1
         zone: zone-a
         cpus: 8
@@ -81,7 +81,7 @@ config:
           hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHf5JTPZJYwDVOMbbyrl7CIQw+BJjTes4DPaWD86UOKP
       - name: master-2
         address: 192.168.10.102
-        role: master
+        role: control-plane
         rack: rack-2
         zone: zone-b
         cpus: 8
@@ -90,7 +90,7 @@ config:
           hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGGqwcnSwRFTZ/WuKlMrofLo87kq2FbB1zeJQC/feCRf
       - name: master-3
         address: 192.168.10.103
-        role: master
+        role: control-plane
         rack: rack-3
         zone: zone-c
         cpus: 8

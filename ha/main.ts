@@ -19,7 +19,7 @@ const program = new Command("ha")
   .addHelpText(
     "after",
     `
-Run it in the folder of Pulumi.yaml, where "pulumi up" runs too: hosts and keys are read from the stack's outputs and config.
+Run it in the directory of Pulumi.yaml, where "pulumi up" runs too: hosts and keys are read from the stack's outputs and config.
 Exit codes: 0 fine, 1 warnings, 2 broken, 3 unknown.
 
 Examples:

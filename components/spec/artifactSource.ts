@@ -12,7 +12,7 @@ export const artifactsSchema = z
       .default("upstream")
       .meta(
         about(
-          "`mirror`: upstream's paths below `baseUrl`, pinned by our sums; `bundle`: pinned by its own manifest.",
+          "`mirror`: upstream's paths below `baseUrl`, verified by this package's checksums; `bundle`: pinned by its own manifest.",
         ),
       ),
     baseUrl: baseUrl().optional().meta(about("Address of the mirror or bundle.", "required for both")),

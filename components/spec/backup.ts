@@ -12,24 +12,18 @@ export const backupSchema = z
     s3: backupBucketSchema("the cluster's name, such as `prod`").meta(about("Where backups are kept.")),
     schedule: text(checkCron)
       .default("30 2 * * *")
-      .meta(
-        about(
-          "When a backup begins, in cron's five fields, numbers only, Sunday is 0, in UTC: at night, and not when every hour's jobs do.",
-        ),
-      ),
-    retentionDays: days(3650)
-      .default(30)
-      .meta(about("Days that a backup is kept; Velero's own default is as long.")),
+      .meta(about("Cron schedule in UTC: five fields, numbers only, Sunday is 0.")),
+    retentionDays: days(3650).default(30).meta(about("Days that a backup is kept.")),
     excludedNamespaces: z
       .array(text(checkLabel))
       .default([])
-      .meta(about("Namespaces that are not saved, beside those of the system and its services.")),
+      .meta(about("Namespaces to skip, in addition to those of the system and the add-ons.")),
     repositoryPasswordSecret: secretName("backupRepositoryPassword")
       .optional()
       .meta(
         about(
           "Name of the secret config key with another (or an earlier) cluster's `backupRepositoryPassword`, to read its backups.",
-          "one is made",
+          "generated",
         ),
       ),
   })

@@ -38,7 +38,7 @@ export function configTable(): string {
 /** The table of the sizes and defaults of each profile. */
 export function profileTable(): string {
   const lines: [string, (profile: ProfileName) => string | number][] = [
-    ["masters", (p) => formatRange(PROFILES[p].masters)],
+    ["control plane nodes", (p) => formatRange(PROFILES[p].masters)],
     ["workers", (p) => formatRange(PROFILES[p].workers)],
     ["etcd members", (p) => formatRange(PROFILES[p].etcdMembers)],
     ["topologies, the default first", (p) => PROFILES[p].topologies.join(", ")],
@@ -50,8 +50,8 @@ export function profileTable(): string {
       (p) => `${CONTROL_PLANE[p].maxRequestsInflight} / ${CONTROL_PLANE[p].maxMutatingRequestsInflight}`,
     ],
     ["node NotReady after (s)", (p) => CONTROL_PLANE[p].nodeMonitorGraceSeconds],
-    ["pods leave a dead node after (s more)", (p) => CONTROL_PLANE[p].podEvictionSeconds],
-    ["pod network of each node", (p) => `/${NODE_CIDR_MASK_SIZE[p]}`],
+    ["pods evicted from a NotReady node after (s)", (p) => CONTROL_PLANE[p].podEvictionSeconds],
+    ["pod CIDR of each node", (p) => `/${NODE_CIDR_MASK_SIZE[p]}`],
     ["pods per node", (p) => NODE_SETTINGS[p].maxPods],
     ["workers that join at the same time", (p) => NODE_SETTINGS[p].joinConcurrency],
     ["scrape interval (s)", (p) => MONITORING_DEFAULTS[p].scrapeIntervalSeconds],
@@ -98,19 +98,19 @@ export function changesTable(): string {
 export function configDocument(): string {
   return `# Config
 
-One object in the stack's file, \`ha-kubernetes:cluster\`. Secrets are not in it: it names the secret keys that hold them.
-Unknown keys, wrong values and parts that don't go together are all reported at once, before anything is touched.
+The config is one object in the stack's file, \`ha-kubernetes:cluster\`. It holds no secrets, only the names of [secret config keys](secrets.md).
+Unknown keys, invalid values and conflicting settings are all reported at once, before any host is touched.
 Examples: [dev](../Pulumi.dev.yaml), [prod](../Pulumi.prod.yaml), [medium](../examples/stacks/Pulumi.medium.yaml),
 [small-stacked](../examples/stacks/Pulumi.small-stacked.yaml).
 
-This page is made from the schema (components/spec/docs.ts) and checked by the unit tests.
+This page is generated from the schema (components/spec/docs.ts) and checked by the unit tests.
 
 ## Keys
 
 ${configTable()}
 ## Profiles
 
-Counts outside the range are refused when a cluster is created; on a living cluster a count below it is a warning.
+Counts outside the range are refused when a cluster is created; a running cluster may have fewer hosts, or one extra control plane node or etcd member for a replacement, with a warning.
 
 ${profileTable()}
 ## Versions

@@ -11,14 +11,14 @@ import { checkAddressOrName, checkDnsName } from "./validators/addresses";
 export const endpointSchema = requiredGroup({
   address: text(checkAddressOrName).meta(
     about(
-      "The VIP, a free address beside the load balancers'; with an external load balancer its address or name.",
+      "The VIP: a free address in the load balancers' subnet. With an external load balancer, its address or DNS name.",
     ),
   ),
   dnsName: text(checkDnsName).meta(
     about("Name in every API server's certificate, which HAProxy and clients verify."),
   ),
   port: port().default(6443).meta(about("Port of the API at that address.")),
-}).meta(about("Where everything reaches the API."));
+}).meta(about("The control plane endpoint, at which all clients and nodes reach the API."));
 
 /** The address through which everything reaches the API. */
 export type EndpointSpec = DeepReadonly<z.output<typeof endpointSchema>>;

@@ -10,7 +10,7 @@ export const ETCD_TUNING = {
   // etcd.io/docs tuning: at least ten times the round trip; a new leader within about twice this time.
   electionMs: 1000,
   // etcd's default is 10,000. If the members change before the first snapshot, a member that restarts twice forgets the change
-  // (docs/decisions/2026-12-21-etcd-snapshot-count.md).
+  // (docs/design/etcd.md).
   snapshotCount: 200,
 };
 

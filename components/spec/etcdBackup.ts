@@ -18,7 +18,7 @@ export const etcdBackupSchema = z
       .default(60)
       .meta(
         about(
-          "Minutes between two snapshots of a member; the members take turns. A whole part of an hour or of a day.",
+          "Minutes between two snapshots of a member; the members take turns. Must divide an hour or a day evenly.",
         ),
       ),
     localGiB: z
@@ -28,7 +28,7 @@ export const etcdBackupSchema = z
       .default(10)
       .meta(
         about(
-          "Room in GiB for the snapshots on the host: the oldest are deleted, after a new one is written. One of the largest database needs 8.",
+          "Disk space in GiB for snapshots on each host; the oldest are deleted after a new one is written. A snapshot of the largest database needs 8.",
         ),
       ),
     keepDays: days(3650).default(7).meta(about("Days that copies stay in the remote store.")),
@@ -41,18 +41,18 @@ export const etcdBackupSchema = z
         port: port().default(22).meta(about("Its ssh port.")),
         user: text(checkUser).meta(about("User on it.")),
         hostKey: hostKey().meta(about("Its public host key, as `hosts[].ssh.hostKey`.")),
-        folder: text(checkShare).meta(about("Folder there; two clusters never share one.")),
+        folder: text(checkShare).meta(about("Directory on that host; never share one between clusters.")),
         privateKeySecret: secretName("etcdBackupKey").meta(
-          about("Name of the secret config key that holds the user's private key, best one for this alone."),
+          about("Name of the secret config key that holds the user's private key; use a dedicated one."),
         ),
       })
       .optional()
-      .meta(about("Remote store: a folder on another host.", "none")),
+      .meta(about("Remote store: a directory on another host, over SFTP.", "none")),
     passwordSecret: secretName("etcdBackupPassword")
       .optional()
       .meta(
         about(
-          "Name of the secret config key with the password that encrypts the remote copies. Keep it outside of this stack too: without it they are worthless.",
+          "Name of the secret config key with the password that encrypts the remote copies. Keep it outside of this stack too: without it they can't be read.",
           "required for a remote store",
         ),
       ),

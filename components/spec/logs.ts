@@ -34,26 +34,21 @@ export const logsSchema = z
     store: z
       .enum(["loki", "victorialogs"])
       .default("loki")
-      .meta(
-        about("Store of the lines; `victorialogs` has one replica on one volume, and is for small sites."),
-      ),
+      .meta(about("Log store; `victorialogs` has one replica on one volume, and is for small sites.")),
     // Two weeks: an incident is looked into within days.
-    retentionDays: days(365).default(14).meta(about("Days that lines are kept.")),
+    retentionDays: days(365).default(14).meta(about("Log retention in days.")),
     volumeGiB: volumeGiB()
       .optional()
       .meta(
         about(
-          `Volume of each replica in GiB; with \`logs.s3\` at most ${BUFFER_GIB} by default, for lines that are not in the bucket yet.`,
+          `Volume of each replica in GiB; with \`logs.s3\` at most ${BUFFER_GIB} by default, for logs that are not in the bucket yet.`,
           byProfile((profile) => LOGS_DEFAULTS[profile].volumeGiB),
         ),
       ),
     s3: bucketSchema
       .optional()
       .meta(
-        about(
-          "Bucket for Loki's lines, of this cluster alone: three replicas share it.",
-          "one replica keeps them on its volume",
-        ),
+        about("Dedicated bucket for Loki, shared by three replicas.", "one replica keeps them on its volume"),
       ),
   })
   .prefault({})

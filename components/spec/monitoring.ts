@@ -22,7 +22,7 @@ export const MONITORING_DEFAULTS: Record<
   large: { scrapeIntervalSeconds: 60, volumeGiB: 250, memoryGiB: 32 },
 };
 
-const URL_SECRET = "Name of the secret config key that holds its address.";
+const URL_SECRET = "Name of the secret config key that holds its URL.";
 
 const receiversSchema = z.strictObject({
   email: z
@@ -40,7 +40,7 @@ const receiversSchema = z.strictObject({
   webhook: z
     .strictObject({ urlSecret: secretName("alertWebhook").meta(about(URL_SECRET)) })
     .optional()
-    .meta(about("Alerts to an address of your own, in Alertmanager's webhook format.", "none")),
+    .meta(about("Alerts to your own URL, in Alertmanager's webhook format.", "none")),
   slack: z
     .strictObject({
       urlSecret: secretName("alertSlack").meta(about(URL_SECRET)),
@@ -59,7 +59,12 @@ const receiversSchema = z.strictObject({
   watchdog: z
     .strictObject({ urlSecret: secretName("alertWatchdog").meta(about(URL_SECRET)) })
     .optional()
-    .meta(about("An address that gets a request every minute, and raises the alarm when they stop.", "none")),
+    .meta(
+      about(
+        "Dead man's switch: a URL that gets a request every minute, and raises the alarm when they stop.",
+        "none",
+      ),
+    ),
 });
 
 /** Section `monitoring`. */
@@ -155,10 +160,10 @@ function* samplesFit(config: ClusterConfig): Generator<RuleProblem> {
   yield* fitsVolume(config, "monitoring", { neededGiB, volumeGiB: size.volumeGiB });
 }
 
-/** Series of one node with some 30 pods: 3500 of its own, of which the kubelet's are most, and about 90 for a pod (lab, 2026-11-27). */
+/** Series of one node with some 30 pods: 3500 of its own, of which the kubelet's are most, and about 90 for a pod. */
 const SERIES_PER_NODE = 6000;
 
-/** Series of one master: 20,000 of the API server's histograms, 4000 of its neighbours (lab, 2026-11-27). */
+/** Series of one master: 20,000 of the API server's histograms, 4000 of its neighbours. */
 const SERIES_PER_MASTER = 25_000;
 
 /** Bytes of a sample on the disk (Prometheus' docs, storage: 1 to 2). */

@@ -21,7 +21,7 @@ const ENCAPSULATIONS = {
  * How pods of different nodes reach each other.
  *
  * Calico: VXLAN between subnets only, without BGP, whose full mesh is tested to 100 nodes (kops#6047).
- * kube-router: its own default, IP-in-IP between subnets only (its docs/user-guide.md, --overlay-type).
+ * kube-router: its own default, IP-in-IP between subnets only (--overlay-type in its user guide).
  */
 const DEFAULT_ENCAPSULATION = { calico: "VXLANCrossSubnet", "kube-router": "IPIPCrossSubnet" } as const;
 

@@ -6,13 +6,13 @@ import { checkBucket, checkPrefix } from "./validators/storage";
 
 /** A bucket of an object store that speaks S3. */
 export const bucketSchema = z.strictObject({
-  url: baseUrl().optional().meta(about("Address of the object store.", "Amazon's own of the region")),
-  bucket: text(checkBucket).meta(about("Name of the bucket, which must be there.")),
+  url: baseUrl().optional().meta(about("Address of the object store.", "Amazon S3 in the region")),
+  bucket: text(checkBucket).meta(about("Name of an existing bucket.")),
   region: z
     .string()
     .min(1)
     .default("us-east-1")
-    .meta(about("Its region; most stores other than Amazon's take this one.")),
+    .meta(about("The bucket's region; most stores other than Amazon S3 accept the default.")),
   accessKeySecret: secretName("s3AccessKey").meta(
     about("Name of the secret config key that holds the access key's id."),
   ),
@@ -26,7 +26,7 @@ export function backupBucketSchema(folder: string) {
   return bucketSchema.extend({
     prefix: text(checkPrefix)
       .optional()
-      .meta(about("Folder in the bucket; two clusters never share one.", folder)),
+      .meta(about("Key prefix in the bucket; never share one between clusters.", folder)),
     caCert: text(checkCertificates)
       .optional()
       .meta(about("CA of the store's certificate, in PEM.", "the public CAs")),

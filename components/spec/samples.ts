@@ -30,7 +30,7 @@ const mysqlSchema = z.strictObject({
   primary: z
     .enum(["mysql-0", "mysql-1", "mysql-2"])
     .default("mysql-0")
-    .meta(about("The server that takes writes; another one on a living cluster is a promotion.")),
+    .meta(about("The server that takes writes; changing it on a running cluster promotes that server.")),
 });
 
 /** Section `samples`. */

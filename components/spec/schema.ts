@@ -29,7 +29,7 @@ export const clusterSchema = z
       .optional()
       .meta(
         about(
-          "Where etcd runs: on the masters, or on hosts of its own.",
+          "Where etcd runs: on the control plane nodes (stacked), or on dedicated hosts (external).",
           byProfile((profile) => PROFILES[profile].topologies[0]),
         ),
       ),

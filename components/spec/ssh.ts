@@ -26,7 +26,7 @@ export const sshSchema = z
     jump: jumpSchema.meta(about("Jump host to all hosts.", "hosts are reached directly")),
   })
   .prefault({})
-  .meta(about("How hosts are reached, unless they say otherwise."));
+  .meta(about("SSH settings for all hosts; `hosts[].ssh` overrides them."));
 
-/** How hosts are reached, unless they say otherwise. */
+/** SSH settings for all hosts; `hosts[].ssh` overrides them. */
 export type SshConfig = z.output<typeof sshSchema>;

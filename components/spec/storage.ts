@@ -29,7 +29,7 @@ const cephSchema = z.strictObject({
 
 const nfsSchema = z.strictObject({
   server: text(checkAddressOrName).meta(about("Address or name of the NFS server.")),
-  share: text(checkShare).meta(about("Exported path, in which each volume is a folder.")),
+  share: text(checkShare).meta(about("Exported path, in which each volume is a directory.")),
   mountOptions: z
     .array(text(checkMountOption))
     // Version 4.1 needs one port (2049) and no daemon for locks, and holds locks over a restart of the server (RFC 8881); without it
@@ -46,26 +46,22 @@ export const storageSchema = z
         enabled: z
           .boolean()
           .default(true)
-          .meta(about("Class `local-path`, and `fast-ssd` where no Ceph is.")),
+          .meta(about("Class `local-path`, and `fast-ssd` if Ceph is not configured.")),
         folder: text(checkFolder)
           // Where Linux keeps the data of programs (FHS 3.0, 5.8), and no other program's own.
           .default("/var/lib/local-path")
-          .meta(about("Folder for local volumes on every worker, best a disk of its own.")),
+          .meta(about("Directory for local volumes on every worker, ideally a dedicated disk.")),
       })
       .prefault({})
       .meta(about("Volumes on the workers' own disks; each stays on its worker.")),
-    ceph: cephSchema
-      .optional()
-      .meta(about("Class `ceph-rbd-ssd`: volumes of a Ceph cluster of yours.", "none")),
+    ceph: cephSchema.optional().meta(about("Class `ceph-rbd-ssd`: volumes on your Ceph cluster.", "none")),
     nfs: nfsSchema
       .optional()
-      .meta(about("Class `nfs-client`: folders of an NFS server of yours, for many pods at once.", "none")),
+      .meta(about("Class `nfs-client`: directories on your NFS server (ReadWriteMany).", "none")),
     defaultClass: z
       .enum(STORAGE_CLASSES)
       .optional()
-      .meta(
-        about("Class of claims that name none; it must be on.", "the first that is on: Ceph, local, NFS"),
-      ),
+      .meta(about("The default StorageClass; it must be enabled.", "the first enabled: Ceph, local, NFS")),
   })
   .prefault({})
   .meta(about("Volumes for workloads."));

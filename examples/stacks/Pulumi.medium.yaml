@@ -38,21 +38,21 @@ config:
       # Masters, which hold etcd as well
       - name: master-1
         address: 192.168.10.101
-        role: master
+        role: control-plane
         cpus: 8
         memoryGiB: 16
         ssh:
           hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIM+C3SokUWtTlFuDA2beTwfFxNOqKY4TdAa/Z3U+2MIX
       - name: master-2
         address: 192.168.10.102
-        role: master
+        role: control-plane
         cpus: 8
         memoryGiB: 16
         ssh:
           hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIDK+yQPtXWY0ekobW5ZC5ZefNYfygSnftOwOql+4FYK/
       - name: master-3
         address: 192.168.10.103
-        role: master
+        role: control-plane
         cpus: 8
         memoryGiB: 16
         ssh:

@@ -23,8 +23,8 @@ export function addAdopt(program: Command): void {
       "copy the keys of a running cluster into a new stack, after the old stack's state was lost; pulumi up then manages the cluster",
     )
     .option(
-      "--from <folder>",
-      "copy of a master's /etc/kubernetes, such as the one in the backup of etcd; default: read the keys from a running master",
+      "--from <directory>",
+      "copy of a control plane node's /etc/kubernetes, such as the one in the etcd backup; default: read the keys from a running node",
     )
     .addHelpText(
       "after",

@@ -1,4 +1,4 @@
-import type { Command } from "commander";
+import { Option, type Command } from "commander";
 import { defragment, endNoSpace, leaderLast, type Member } from "./defragment";
 import { messageOf } from "../shared/errors";
 import { statusOf, type QueriedMember, type MemberStatus } from "./etcdMember";
@@ -12,7 +12,7 @@ import { table } from "../shared/table";
 interface Options extends StackSelection {
   readonly json?: true;
   readonly dryRun?: true;
-  readonly cure?: true;
+  readonly fix?: true;
   readonly yes?: true;
 }
 
@@ -20,7 +20,7 @@ interface Options extends StackSelection {
 export function addEtcd(program: Command): void {
   const etcd = program
     .command("etcd")
-    .description("show the members of etcd, repair a damaged one, and free space in the database");
+    .description("show the etcd members, repair a damaged one, and free space in the database");
   etcd
     .command("status")
     .description("show each member's role, version, database size, log index, latency and alarms")
@@ -29,20 +29,21 @@ export function addEtcd(program: Command): void {
     .action((_, command: Command) => run(command, status));
   etcd
     .command("defrag")
-    .description("free unused space of the database, one member after the other, the leader last")
+    .description("free unused space of the database, one member at a time, the leader last")
     .option("--dry-run", "only print what would be done")
     .addHelpText("after", "\nAll members must be up.\n\nExample:\n  $ ha etcd defrag --dry-run")
     .action((_, command: Command) => run(command, defrag));
   etcd
     .command("alarms")
-    .description("show alarms; --cure ends NOSPACE, during which etcd refuses writes")
-    .option("--cure", "compact the history, defragment every member and end the alarm")
-    .option("--dry-run", "only print what --cure would do")
-    .addHelpText("after", "\nExamples:\n  $ ha etcd alarms\n  $ ha etcd alarms --cure")
+    .description("show alarms; --fix clears NOSPACE, during which etcd refuses writes")
+    .option("--fix", "compact the history, defragment every member and clear the alarm")
+    .addOption(new Option("--cure", "the older name of --fix").implies({ fix: true }))
+    .option("--dry-run", "only print what --fix would do")
+    .addHelpText("after", "\nExamples:\n  $ ha etcd alarms\n  $ ha etcd alarms --fix")
     .action((_, command: Command) => run(command, alarms));
   etcd
     .command("rejoin")
-    .description("replace a member's damaged or lost data by a copy from its peers")
+    .description("replace a member's damaged or lost data with a copy from its peers")
     .argument("<host>", "name of the member's host")
     .option("-y, --yes", "don't ask before the old data is deleted")
     .option("--dry-run", "only print what would be done")
@@ -101,11 +102,7 @@ async function defrag(queried: QueriedMember[], { dryRun }: Options, progress: P
   await defragment(members, progress);
 }
 
-async function alarms(
-  queried: QueriedMember[],
-  { cure, dryRun }: Options,
-  progress: Progress,
-): Promise<void> {
+async function alarms(queried: QueriedMember[], { fix, dryRun }: Options, progress: Progress): Promise<void> {
   const raised = queried.flatMap(({ remote, status: own }) =>
     (own?.alarms ?? []).map((alarm) => ({ alarm, text: `${remote.host.name}: ${alarm}` })),
   );
@@ -113,12 +110,12 @@ async function alarms(
   if (raised.length === 0) return;
   process.exitCode = 2;
   const other = raised.find(({ alarm }) => alarm !== "NOSPACE");
-  if (other) throw new Error(`--cure ends only NOSPACE, not ${other.text}. Next: ha etcd status`);
+  if (other) throw new Error(`--fix ends only NOSPACE, not ${other.text}. Next: ha etcd status`);
   if (dryRun) {
     process.stdout.write("compact the history\n");
     printPlan(allUp(queried));
     process.stdout.write("end the alarm\n");
-  } else if (cure) {
+  } else if (fix) {
     const full = await endNoSpace(allUp(queried), progress);
     process.exitCode = full > 80 ? 1 : 0;
     process.stdout.write(`The alarm has ended. The database uses ${full} % of its quota.\n`);
@@ -127,7 +124,7 @@ async function alarms(
         "Next: delete objects that are not needed. If etcd has hosts of its own, etcd.quotaGiB can be raised to 8\n",
       );
   } else {
-    process.stdout.write("Next: ha etcd alarms --cure\n");
+    process.stdout.write("Next: ha etcd alarms --fix\n");
   }
 }
 

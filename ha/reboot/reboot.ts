@@ -10,14 +10,14 @@ import type { StackSelection } from "../shared/stack";
 export function addReboot(program: Command): void {
   program
     .command("reboot")
-    .description("reboot hosts one after the other, without an outage, after updates of kernel and system")
+    .description("rolling reboot: one host at a time, without an outage, for example after a kernel update")
     .argument("<host...>", "names of the hosts, in the order in which they reboot")
     .option("--dry-run", "only print what would be done, and which hosts can't reboot now")
     .addHelpText(
       "after",
       `
-The pods of a node first move to other nodes. The next host follows when the one before it works again. A host does not reboot
-while the others could not do its work. If the command is interrupted, run it again.
+Each node is drained first. The next host follows when the previous one is healthy again. A host is not rebooted
+if the others can't take over its work. If the command is interrupted, run it again.
 
 Examples:
   $ ha reboot w1 w2 w3

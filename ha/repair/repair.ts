@@ -21,17 +21,17 @@ export function addRepair(program: Command): void {
     .option(...DRY_RUN)
     .addHelpText(
       "after",
-      "\nThe previous Corefile is kept in /var/lib/ha-kubernetes/Corefile.before, on the master that the command names." +
+      "\nThe previous Corefile is kept in /var/lib/ha-kubernetes/Corefile.before, on the control plane node that the command names." +
         "\n\nExample:\n  $ ha repair dns",
     )
     .action((_, command: Command) => run(command, dns));
   repair
     .command("certificates")
-    .description("renew kubeadm's certificates, one master after the other")
+    .description("renew kubeadm's certificates, one control plane node at a time")
     .option(...DRY_RUN)
     .addHelpText(
       "after",
-      "\nRestarts each master's API server, controller-manager and scheduler in turn; the other masters serve the API meanwhile." +
+      "\nRestarts each node's API server, controller-manager and scheduler in turn; the other nodes serve the API meanwhile." +
         "\n\nExample:\n  $ ha repair certificates",
     )
     .action((_, command: Command) => run(command, certificates));

@@ -33,7 +33,10 @@ export function addRestore(program: Command): void {
       "name of a snapshot, file on this machine, or member whose own data is used; default: the newest data",
     )
     .option("-y, --yes", "don't ask before the API stops")
-    .option("--without <hosts>", "continue without these masters and hosts of etcd, for example e3,m2")
+    .option(
+      "--without <hosts>",
+      "continue without these control plane nodes and etcd hosts, for example e3,m2",
+    )
     .option("--dry-run", "check the snapshot and print what would be lost; change nothing")
     .addHelpText(
       "after",

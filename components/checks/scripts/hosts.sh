@@ -70,7 +70,7 @@ readonly CHECK_ETCD_FILL=80
 look_at_etcd_space() {
   local member fill worst=0 where="" in_use=""
   if [ "$full" = yes ]; then
-    finding fail etcd-space "the database reached its quota: nothing can be written (alarm NOSPACE)" "ha etcd alarms --cure"
+    finding fail etcd-space "the database reached its quota: nothing can be written (alarm NOSPACE)" "ha etcd alarms --fix"
     return
   fi
   for member in "${members[@]}"; do

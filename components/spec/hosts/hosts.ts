@@ -16,24 +16,26 @@ const hostSchema = z.strictObject({
   ),
   address: text(checkIpv4).meta(about("IPv4 address by which the other hosts reach it.")),
   role: z
-    .enum(["etcd", "master", "worker", "loadbalancer"])
-    .meta(about("Role of the host; it has only one.")),
+    .enum(["control-plane", "worker", "etcd", "loadbalancer", "master"])
+    // Resource names and the cluster's record contain "master", so both spellings must give the same spec.
+    .transform((role) => (role === "control-plane" ? "master" : role))
+    .meta(about("The host's only role. `master` is the older spelling of `control-plane`.")),
   rack: text(checkLabelValue)
     .optional()
-    .meta(about("Rack it stands in; members of a quorum are checked to stand apart.")),
+    .meta(about("The host's rack; used to check that no rack holds a quorum.")),
   zone: text(checkLabelValue).optional().meta(about("Zone, which becomes `topology.kubernetes.io/zone`.")),
-  cpus: z.int().min(1).optional().meta(about("CPUs, for the capacity warnings only.", "not judged")),
+  cpus: z.int().min(1).optional().meta(about("CPUs, for the capacity warnings only.", "not checked")),
   memoryGiB: z
     .number()
     .positive()
     .optional()
-    .meta(about("Memory in GiB, for the capacity warnings only.", "not judged")),
+    .meta(about("Memory in GiB, for the capacity warnings only.", "not checked")),
   lost: z
     .boolean()
     .optional()
     .meta(
       about(
-        "The host is dead for good. `pulumi up` takes it out of the cluster without waiting for it; afterwards its lines may go.",
+        "The host is permanently lost. `pulumi up` removes it from the cluster without contacting it; afterwards you can delete its entry.",
         "false",
       ),
     ),
@@ -50,7 +52,7 @@ const hostSchema = z.strictObject({
 /** Section `hosts`. */
 export const hostsSchema = z
   .array(hostSchema)
-  .meta(about("All hosts of the cluster. They can be exchanged later."));
+  .meta(about("All hosts of the cluster. They can be added, replaced and removed later."));
 
 /** One host in the config. */
 export type HostConfig = z.output<typeof hostSchema>;

@@ -165,7 +165,7 @@ describe("services in the config", () => {
 
   it("a receiver without the name of its secret is refused, with the key that lacks", () => {
     const lines = (receivers: object) => problemsOf(goodConfig({ monitoring: { receivers } }));
-    const address = "cure: add it: Name of the secret config key that holds its address.";
+    const address = "cure: add it: Name of the secret config key that holds its URL.";
     for (const receiver of ["webhook", "watchdog"])
       deepEqual(lines({ [receiver]: {} }), [
         `monitoring.receivers.${receiver}.urlSecret: is missing`,

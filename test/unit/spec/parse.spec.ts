@@ -5,6 +5,27 @@ import { FAR_STORE, goodConfig, keyed, largeConfig, problemsOf, rawHost, without
 import { hostKeyOf } from "./hostKeys";
 
 describe("parseCluster", () => {
+  it("gives the same spec for role control-plane as for master, also if a config has both", () => {
+    const config = goodConfig();
+    const masters = config.hosts.filter(({ role }) => role === "master");
+    equal(masters.length, 3);
+    for (const host of masters) {
+      host["role"] = "control-plane";
+      deepEqual(parseCluster(config), parseCluster(goodConfig()));
+    }
+  });
+
+  it("counts hosts with role control-plane when the schema refuses another key of theirs", () => {
+    const withRole = (role: string): string[] => {
+      const config = goodConfig();
+      config.hosts = config.hosts.map((host) =>
+        host["role"] === "master" ? { ...host, role, cpus: 0 } : host,
+      );
+      return problemsOf(config);
+    };
+    deepEqual(withRole("control-plane"), withRole("master"));
+  });
+
   it("fills in every default", () => {
     const { hosts, versions, origins: _, ...rest } = parseCluster(goodConfig());
     deepEqual(rest, {

@@ -24,11 +24,11 @@ const CASES: Case[] = [
       "profile: is missing",
       "cure: add it: Size of the cluster, which sets ranges and defaults (see below).",
       "endpoint.address: is missing",
-      "cure: add it: The VIP, a free address beside the load balancers'; with an external load balancer its address or name.",
+      "cure: add it: The VIP: a free address in the load balancers' subnet. With an external load balancer, its address or DNS name.",
       "endpoint.dnsName: is missing",
       "cure: add it: Name in every API server's certificate, which HAProxy and clients verify.",
       "hosts: is missing",
-      "cure: add it: All hosts of the cluster. They can be exchanged later.",
+      "cure: add it: All hosts of the cluster. They can be added, replaced and removed later.",
     ],
   ],
   [
@@ -98,8 +98,11 @@ const CASES: Case[] = [
   ],
   [
     "a misspelt role",
-    () => withHost("master-1", { role: "mastr" }),
-    ['hosts[2].role: "mastr" is none of etcd, master, worker, loadbalancer', "cure: did you mean master?"],
+    () => withHost("master-1", { role: "controlplane" }),
+    [
+      'hosts[2].role: "controlplane" is none of control-plane, worker, etcd, loadbalancer, master',
+      "cure: did you mean control-plane?",
+    ],
   ],
   [
     "a topology that does not exist, without judging the hosts by the default one",

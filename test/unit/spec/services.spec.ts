@@ -62,7 +62,7 @@ describe("parseServices", () => {
       said({ ...LEAST, logs: { store: "victorialogs", s3: S3 }, monitoring: { receivers: { webhook: {} } } }),
       "services has 2 problems:\n" +
         "- monitoring.receivers.webhook.urlSecret: is missing\n" +
-        "  cure: add it: Name of the secret config key that holds its address.\n" +
+        "  cure: add it: Name of the secret config key that holds its URL.\n" +
         '- logs.s3: "kept" is not used by VictoriaLogs\n' +
         "  cure: write logs.store: loki, or delete it",
     );
