@@ -1,16 +1,13 @@
-import { mkdir, writeFile } from "node:fs/promises";
-import { cpus } from "node:os";
-import { join } from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { down } from "../lab/hosts/hosts";
 import { thisLab } from "../lab/lab";
 import { messageOf } from "../ha/shared/errors";
 import { Progress } from "../ha/shared/progress";
-import { run } from "../lab/run";
 import { clear, measureScript, measureUp } from "./variants";
 import type { ScriptRun, UpRun } from "./figures";
 import { CpuMeter } from "./cpuTime";
-import { report, type Origin } from "./report";
+import { summary, traces } from "./report";
+import { saveFigures } from "./save";
 import { backupReport, measureBackup } from "./etcd/backup";
 import { measureRestores, restoreReport } from "./etcd/restore";
 import { measureExchanges } from "./hosts/exchanges";
@@ -30,6 +27,10 @@ interface Options {
 
 const lab = thisLab();
 
+function saveOption(): Option {
+  return new Option("--save", "also replace this benchmark's figures in docs/performance.md");
+}
+
 const program = new Command("bench")
   .description(
     "Measures pulumi up in the lab, and for comparison a script that an operator would write by hand",
@@ -39,7 +40,7 @@ const program = new Command("bench")
   .addOption(
     new Option("--variant <variant>", "variant to measure").choices(["all", ...VARIANTS]).default("all"),
   )
-  .option("--save", "also write the result to a file in bench/results")
+  .addOption(saveOption().conflicts("variant"))
   .action(bench);
 
 program
@@ -52,33 +53,40 @@ program
     count,
     0,
   )
-  .action(({ runs, gib }: { runs: number; gib: number }) =>
-    printMeasurement(async (progress) =>
+  .addOption(saveOption())
+  .action(async ({ runs, gib, save }: { runs: number; gib: number; save?: boolean }) => {
+    const text = await printMeasurement(async (progress) =>
       restoreReport(await measureRestores(lab, progress, { runs, gib }), gib),
-    ),
-  );
+    );
+    if (save) saveFigures(gib > 0 ? "restore-large" : "restore", text);
+  });
 
 program
   .command("backup")
   .description("measures the API's latency during a backup of etcd")
   .option("--gib <n>", "GiB of random values in etcd beside the cluster's own objects", count, 2)
-  .action(({ gib }: { gib: number }) =>
-    printMeasurement(async (progress) => backupReport(await measureBackup(lab, progress, gib))),
-  );
+  .addOption(saveOption())
+  .action(async ({ gib, save }: { gib: number; save?: boolean }) => {
+    const text = await printMeasurement(async (progress) =>
+      backupReport(await measureBackup(lab, progress, gib)),
+    );
+    if (save) saveFigures("backup", text);
+  });
 
 program
   .command("scale")
   .description("measures Pulumi itself with many workers, on hosts that only answer ssh")
   .option("--workers <n...>", "numbers of workers, each 50 to 500", ["50", "200", "500"])
   .option("--skip-checkpoints", "write the state only at the end of the first up")
+  .addOption(saveOption())
   .action(scale);
 
 program
   .command("hosts")
   .description("measures what the clients of a cluster notice while a host is replaced")
-  .option("--runs <n>", "exchanges of each kind", count, 5)
+  .option("--runs <n>", "replacements of each kind", count, 5)
   .addOption(new Option("--only <kind>", "the only kind of host to replace").choices(Object.keys(KINDS)))
-  .option("--save", "also write the result to a file in bench/results")
+  .addOption(saveOption().conflicts("only"))
   .action(hosts);
 
 program.parseAsync().catch((error: unknown) => {
@@ -103,6 +111,7 @@ async function bench({ runs, variant, save }: Options): Promise<void> {
   const ups: UpRun[] = [];
   const scripts: ScriptRun[] = [];
   const upsWithServices: UpRun[] = [];
+  const results = { ups, scripts, upsWithServices };
   const wanted = (name: Options["variant"]) => variant === "all" || variant === name;
   const stage = async <T>(title: string, results: T[], measure: () => Promise<T>) => {
     if (ended !== undefined) throw new Error(`ended: ${ended}`);
@@ -126,17 +135,20 @@ async function bench({ runs, variant, save }: Options): Promise<void> {
     cpuMeter.stop();
     progress.stop();
     if (ups.length + scripts.length + upsWithServices.length > 0)
-      await print((origin) => report({ ...origin, ups, scripts, upsWithServices }), save);
+      process.stdout.write(`${summary(results)}\n${traces(results)}`);
   }
+  if (save) saveFigures("build", summary(results));
 }
 
 /** Measures one number of workers after the other, and prints each row when it is known: the last one takes a quarter of an hour. */
 async function scale({
   workers,
   skipCheckpoints = false,
+  save,
 }: {
   workers: string[];
   skipCheckpoints?: boolean;
+  save?: boolean;
 }): Promise<void> {
   const cpuMeter = new CpuMeter(lab);
   const runs: ScaleRun[] = [];
@@ -150,6 +162,7 @@ async function scale({
     await clear(lab);
     cpuMeter.stop();
   }
+  if (save) saveFigures(skipCheckpoints ? "scale-skip-checkpoints" : "scale", scaleReport(runs));
 }
 
 /** Replaces hosts of a new cluster. After a failure too, the finished exchanges are reported and the lab is removed. */
@@ -161,36 +174,22 @@ async function hosts({ runs, only, save }: { runs: number; only?: Kind; save?: b
     await measureExchanges(lab, progress, { runs, kinds }, (exchange) => exchanges.push(exchange));
   } finally {
     progress.stop();
-    if (exchanges.length > 0)
-      await print(
-        ({ day, commit, machine }) =>
-          `# Exchanges of hosts, ${day}\n\nCommit ${commit}; ${machine}.\n\n${exchangeReport(exchanges)}`,
-        save,
-        only ? `-${only}` : "-hosts",
-      );
+    if (exchanges.length > 0) process.stdout.write(exchangeReport(exchanges));
     await clear(lab);
   }
+  if (save) saveFigures("hosts", exchangeReport(exchanges));
 }
 
-/** Prints the report of a measurement. */
-async function printMeasurement(measure: (progress: Progress) => Promise<string>): Promise<void> {
+/** Prints the report of a measurement, and returns it. */
+async function printMeasurement(measure: (progress: Progress) => Promise<string>): Promise<string> {
   const progress = new Progress(30);
   try {
-    process.stdout.write(await measure(progress));
+    const text = await measure(progress);
+    process.stdout.write(text);
+    return text;
   } finally {
     progress.stop();
   }
-}
-
-/** Prints a report that names the day, the commit and the machine; with `save`, also writes it to a file in bench/results. */
-async function print(write: (origin: Origin) => string, save = false, suffix = ""): Promise<void> {
-  const day = new Date().toISOString().slice(0, 10);
-  const commit = await run("git", ["-C", lab.root, "rev-parse", "--short", "HEAD"]);
-  const text = write({ day, commit, machine: `${cpus().length} processors` });
-  process.stdout.write(text);
-  if (!save) return;
-  await mkdir(join(__dirname, "results"), { recursive: true });
-  await writeFile(join(__dirname, "results", `${day}-${commit}${suffix}.md`), text);
 }
 
 function count(text: string): number {

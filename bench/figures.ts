@@ -98,7 +98,7 @@ export function rows(
     ...row("by-hand script", scripts, ({ total }) => total),
     ...cpuRows("by hand", scripts),
     ...ratio("`up` without start-up : script", ups, scripts, (run) => run.total - startupOf(run), 1.25),
-    ...ratio("processor time, `up` : script", ups, scripts, ({ cpu }) => cpu.hosts + cpu.machine),
+    ...ratio("CPU time, `up` : script", ups, scripts, ({ cpu }) => cpu.hosts + cpu.machine),
     ...serviceRows(ups, upsWithServices),
   ];
 }
@@ -106,9 +106,9 @@ export function rows(
 function serviceRows(ups: readonly UpRun[], upsWithServices: readonly UpRun[]): Row[] {
   const pairs = upsWithServices.slice(0, ups.length).map((run, i) => [run, ups[i] ?? run] as const);
   return [
-    ...row("`up` with all services", upsWithServices, ({ total }) => total),
-    ...row("- added by the services", pairs, ([all, bare]) => all.total - bare.total, 90),
-    ...row("- memory of the hosts, all services", upsWithServices, ({ memory }) => memory, 8, "GiB"),
+    ...row("`up` with all add-ons", upsWithServices, ({ total }) => total),
+    ...row("- added by the add-ons", pairs, ([all, bare]) => all.total - bare.total, 90),
+    ...row("- memory of the hosts, all add-ons", upsWithServices, ({ memory }) => memory, 8, "GiB"),
     ...row("second `up`, 0 changes", upsWithServices, ({ second }) => second, 15),
     ...row("`preview`, 0 changes", upsWithServices, ({ preview }) => preview, 15),
     ...row("`npm run lab` from nothing, warm cache", upsWithServices, ({ fromNothing }) => fromNothing, 180),
@@ -127,9 +127,9 @@ function upRows(ups: readonly UpRun[]): Row[] {
 
 function cpuRows(variant: string, runs: readonly Run[]): Row[] {
   return [
-    ...row(`- processor time of the hosts, ${variant}`, runs, ({ cpu }) => cpu.hosts),
-    ...row(`- processor time of the machine, ${variant}`, runs, ({ cpu }) => cpu.machine),
-    ...row(`- processors free for the benchmark, ${variant}`, runs, ({ cpu }) => cpu.free, undefined, ""),
+    ...row(`- CPU time of the hosts, ${variant}`, runs, ({ cpu }) => cpu.hosts),
+    ...row(`- CPU time of the machine, ${variant}`, runs, ({ cpu }) => cpu.machine),
+    ...row(`- CPUs free for the benchmark, ${variant}`, runs, ({ cpu }) => cpu.free, undefined, ""),
   ];
 }
 

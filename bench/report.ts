@@ -11,20 +11,21 @@ export interface Runs {
   upsWithServices: readonly UpRun[];
 }
 
-/** The day (YYYY-MM-DD), the commit and the machine of a measurement. */
-export interface Origin {
-  day: string;
-  commit: string;
-  machine: string;
-}
-
-/** The result as Markdown: the table of figures, then the trace and the critical path of each variant's median run. */
-export function report({ day, commit, machine, ups, scripts, upsWithServices }: Origin & Runs): string {
+/** The table of figures as Markdown. */
+export function summary({ ups, scripts, upsWithServices }: Runs): string {
   const parts = [
-    `# Benchmark of ${day}\n`,
-    `Commit ${commit}; ${machine}; runs: ${ups.length} of \`up\` without services, ${scripts.length} by hand, ${upsWithServices.length} with all services, in turn.\n`,
+    `Runs: ${ups.length} without add-ons, ${scripts.length} by hand, ${upsWithServices.length} with all add-ons.\n`,
     table(rows(ups, scripts, upsWithServices)),
   ];
+  const changes = [...ups, ...upsWithServices].reduce((sum, run) => sum + run.changes, 0);
+  if (changes > 0)
+    parts.push(`**The second \`up\` and the preview must change nothing, but had ${changes} changes.**\n`);
+  return parts.join("\n");
+}
+
+/** The trace and the critical path of each variant's median run, as Markdown. */
+export function traces({ ups, scripts, upsWithServices }: Runs): string {
+  const parts: string[] = [];
   if (ups.length > 0) {
     const run = medianRun(ups, ({ total }) => total);
     parts.push("## `up`, the median run\n", block(trace(run.steps)), criticalPathText(run));
@@ -37,9 +38,6 @@ export function report({ day, commit, machine, ups, scripts, upsWithServices }: 
     const run = medianRun(scripts, ({ total }) => total);
     parts.push("## By hand, the median run\n", block(trace(run.steps)));
   }
-  const changes = [...ups, ...upsWithServices].reduce((sum, run) => sum + run.changes, 0);
-  if (changes > 0)
-    parts.push(`**The second \`up\` and the preview must change nothing, but had ${changes} changes.**\n`);
   return parts.join("\n");
 }
 

@@ -82,7 +82,7 @@ export class HaCluster extends pulumi.ComponentResource {
 
 /**
  * Seconds that the provider waits for an answer of the API; its default is 32. It reads the schema of all objects right after the first API
- * server has started, which took longer on busy hosts, and can't create any object without the schema. A dead server is still noticed within
+ * server has started, which takes longer on busy hosts, and can't create any object without the schema. A dead server is still noticed within
  * 45 s, by pings on the connection.
  */
 const REQUEST_SECONDS = 300;

@@ -7,7 +7,7 @@ import { missingPrograms } from "./tools";
 
 /**
  * Approximate seconds of each part of a first run on a machine with {@link slowness} 1.
- * Measured by `bench/first-cluster.sh` on 2026-12-17.
+ * `bench/first-cluster.sh` measures them.
  */
 const SECONDS = { corePrograms: 500, cluster: 100, servicePrograms: 300, services: 150 };
 

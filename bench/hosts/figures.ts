@@ -4,8 +4,8 @@ import { secondsOf, spread } from "../figures";
 
 /** Kinds of exchanges, with their names in the report. */
 export const KINDS = {
-  "dead-master": "dead master",
-  master: "living master",
+  "dead-master": "dead control plane node",
+  master: "control plane node",
   etcd: "etcd member",
   "load-balancer": "load balancer",
   worker: "worker",
@@ -92,19 +92,20 @@ const FIGURES: readonly Figure[] = [
   },
 ];
 
-/** All exchanges as a Markdown table. */
+/** All exchanges as a Markdown table: a row for each figure, a column for each kind. */
 export function exchangeReport(exchanges: readonly Exchange[]): string {
   const kinds = [...new Set(exchanges.map(({ kind }) => kind))];
-  const rows = kinds.flatMap((kind) => {
-    const runs = exchanges.filter((exchange) => exchange.kind === kind);
-    return FIGURES.flatMap(({ title, value, text, goal }) => {
-      const values = runs.flatMap((run) => value(run) ?? []);
-      if (values.length === 0) return [];
-      const { median, max } = spread(values);
-      const verdict = goal ? `${goal[1](max) ? "met" : "missed"}: ${goal[0]}` : "";
-      return [[KINDS[kind], String(runs.length), title, text(median), text(max), verdict]];
-    });
+  const columns = kinds.map((kind) => exchanges.filter((exchange) => exchange.kind === kind));
+  const rows = FIGURES.flatMap(({ title, value, text, goal }) => {
+    const values = columns.map((runs) => runs.flatMap((run) => value(run) ?? []));
+    if (values.flat().length === 0) return [];
+    const cells = values.map((some) =>
+      some.length === 0 ? "" : `${text(spread(some).median)} (${text(spread(some).max)})`,
+    );
+    const verdict = goal ? `${goal[1](spread(values.flat()).max) ? "met" : "missed"}: ${goal[0]}` : "";
+    return [[title, ...cells, verdict]];
   });
-  const head = ["replaced host", "runs", "figure", "median", "worst", "goal"];
-  return [head, head.map(() => "---"), ...rows].map((cells) => `| ${cells.join(" | ")} |\n`).join("");
+  const head = ["median (worst)", ...kinds.map((kind) => KINDS[kind]), "goal"];
+  const counts = ["runs", ...columns.map((runs) => String(runs.length)), ""];
+  return [head, head.map(() => "---"), counts, ...rows].map((cells) => `| ${cells.join(" | ")} |\n`).join("");
 }

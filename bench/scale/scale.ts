@@ -88,7 +88,7 @@ export function scaleReport(runs: readonly ScaleRun[]): string {
     "resources",
     "state",
     "first `up`",
-    "processor time",
+    "CPU time",
     "memory",
     "second `up`",
     "preview",

@@ -28,8 +28,8 @@ function volumeParameters(storage: StorageSpec): { class: string; retains?: stri
 }
 
 /**
- * Checks the cluster from its oldest master, after the build and after changes of the topology, a version or a service. The checks have a script
- * of their own, so that changing them runs no other phase on that master.
+ * Checks the cluster from its oldest control plane node, after the build and after changes of the topology, a version or a service. The checks have a script
+ * of their own, so that changing them runs no other phase on that node.
  */
 export class ClusterChecks extends pulumi.ComponentResource {
   /** The findings, one per line; `parseFindings` reads them. */

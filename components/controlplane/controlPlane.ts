@@ -24,7 +24,7 @@ export interface ControlPlaneArgs {
   /** Private ssh key; absent: the agent of SSH_AUTH_SOCK. */
   privateKey?: pulumi.Input<string>;
   /**
-   * Keys that encrypt a living cluster's Secrets in etcd, each 32 bytes in base64, the one for new Secrets first; one is made by default.
+   * Keys that encrypt a running cluster's Secrets in etcd, each 32 bytes in base64, the one for new Secrets first; one is made by default.
    * Add a new key at the end, and move it to the front with the next `up`: masters take the list one after the other.
    */
   encryptionKeys?: pulumi.Input<readonly string[]>;
@@ -35,13 +35,13 @@ export interface ControlPlaneArgs {
 }
 
 /**
- * The masters, built by kubeadm. The first one begins a new cluster if none answers at the endpoint; later all masters are equal. With external
+ * The control plane nodes, built by kubeadm. The first one begins a new cluster if none answers at the endpoint; later all nodes are equal. With external
  * etcd the others join at the same time, with stacked etcd one after the other, as etcd takes one new member at a time.
  */
 export class ControlPlane extends HostGroup {
-  /** Resources to depend on for an API that answers through the endpoint: the first master. */
+  /** Resources to depend on for an API that answers through the endpoint: the first control plane node. */
   readonly api: pulumi.Resource[];
-  /** Resources to depend on for all masters. */
+  /** Resources to depend on for all control plane nodes. */
   readonly ready: pulumi.Resource[];
 
   constructor(name: string, args: ControlPlaneArgs, opts?: pulumi.ComponentResourceOptions) {

@@ -13,13 +13,13 @@ export interface HostRemovalArgs {
   cluster: ClusterSpec;
   /** Private ssh key; absent: the agent of SSH_AUTH_SOCK. */
   privateKey?: pulumi.Input<string>;
-  /** All hosts, which must be ready before living ones may leave. */
+  /** All hosts, which must be ready before running ones may leave. */
   after: Resources;
 }
 
 /**
  * Takes nodes out of the cluster that have left the config: their pods move to other nodes, and the Node objects are deleted. It runs on the oldest
- * master. Pulumi wipes the hosts afterwards, and leaves them as they are if this fails.
+ * control plane node. Pulumi wipes the hosts afterwards, and leaves them as they are if this fails.
  */
 export class HostRemoval extends pulumi.ComponentResource {
   /** Resources to depend on for a cluster without the nodes that have `lost: true`; they don't wait for `after`. */

@@ -23,7 +23,7 @@ export interface EtcdClusterArgs {
 
 /**
  * External etcd: one systemd service per host, with TLS and client certificates for all connections. Members of a new cluster start
- * together; a member of a living cluster restarts only while all others are healthy.
+ * together; a member of a running cluster restarts only while all others are healthy.
  */
 export class EtcdCluster extends HostGroup {
   /** Client addresses of all members. */

@@ -30,8 +30,8 @@ export interface LoadBalancerPairArgs {
   /** Private ssh key; absent: the agent of SSH_AUTH_SOCK. */
   privateKey?: pulumi.Input<string>;
   /**
-   * Resources that must be ready before a living pair is changed; none by default. With the masters, the pair goes on with the old ones until the
-   * new ones serve.
+   * Resources that must be ready before a running pair is changed; none by default. Given the control plane nodes, the pair keeps using the old
+   * ones until the new ones serve.
    */
   changeAfter?: Resources;
 }
@@ -46,7 +46,7 @@ export class LoadBalancerPair extends HostGroup {
   readonly scrapeTargets: ScrapeTarget[];
   /** Resources to depend on for load balancers that run; they may not have an API server yet. */
   readonly ready: pulumi.Resource[];
-  /** Resources to depend on for load balancers that use the masters of the config, and no others. */
+  /** Resources to depend on for load balancers that use exactly the config's control plane nodes. */
   readonly changed: pulumi.Resource[];
 
   constructor(name: string, args: LoadBalancerPairArgs, opts?: pulumi.ComponentResourceOptions) {

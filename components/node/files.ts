@@ -30,8 +30,8 @@ fs.inotify.max_user_watches = 524288
 
 /**
  * containerd's config: the systemd cgroup driver, the pinned pause image and a folder for registry mirrors. It reads the usage of containers
- * every 10 s, as the kubelet's cAdvisor does. By default containerd 2.3 does so every second, for figures that only crictl shows; with the
- * lab's 64 containers that took a fifth of a processor.
+ * every 10 s, as the kubelet's cAdvisor does. By default containerd 2.3 does so every second, for figures that only crictl shows; with
+ * 64 containers that costs a fifth of a CPU.
  *
  * @see https://github.com/containerd/containerd/blob/v2.3.4/internal/cri/config/config.go StatsCollectPeriod
  */

@@ -44,21 +44,20 @@ export function requireHostOf(matchLabels: Record<string, string>): types.input.
 
 /**
  * Seconds that a pod goes on serving after it was told to stop, as nodes still send it new connections. Mostly they notice within a second.
- * But with 5 s one request in 5000 had no answer where two processors had a load of 30; with 15 s all had one (lab, 2026-11-27).
+ * On overloaded nodes (a load of 30 on 2 CPUs) 5 s still loses one request in 5000; 15 s loses none.
  */
 export const PRE_STOP_SECONDS = 15;
 
 /**
  * Timing of liveness probes: the kubelet restarts a container after a minute without an answer, and waits 5 s for each. With the defaults
- * (three probes, 1 s each) busy hosts restarted healthy programs, and the restarts made the hosts busier (lab, 2026-11-28: twelve restarts
- * in one build).
+ * (three probes, 1 s each) busy hosts restart healthy containers, a dozen in one build, and the restarts make the hosts busier.
  */
 export const LIVENESS = { periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 };
 
 /**
- * Timeout of readiness probes: 5 s. Each probe sets its own period. With the kubelet's default of 1 s all replicas on busy hosts left
- * their Services at once and came back, and each time kube-proxy wrote its rules on every node again, which kept the hosts busy (lab,
- * 2026-11-28: the checks of `up` took 220 s instead of 26).
+ * Timeout of readiness probes: 5 s. Each probe sets its own period. With the kubelet's default of 1 s all replicas on busy hosts leave
+ * their Services at once and come back. Each time kube-proxy rewrites its rules on every node, which keeps the hosts busy: the checks of `up`
+ * then take about eight times as long.
  */
 export const READINESS = { timeoutSeconds: 5 };
 

@@ -37,7 +37,7 @@ const CA_HOURS = 10 * 365 * 24;
 
 /**
  * Validity of other certificates: 3 years, renewed by any `up` in the last 180 days. So most runs of `up` change no certificate, and with a run
- * at least every 180 days none expires (docs/decisions/2026-11-25-pki-validity.md).
+ * at least every 180 days none expires (docs/design/security.md).
  */
 const LEAF = { validityPeriodHours: 3 * 365 * 24, earlyRenewalHours: 180 * 24 };
 

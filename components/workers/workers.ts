@@ -22,7 +22,7 @@ export interface WorkersArgs {
 }
 
 /**
- * The workers. They run phase `stage` while the control plane is built, then a limited number of them joins at the same time. In a living
+ * The workers. They run phase `stage` while the control plane is built, then a limited number of them joins at the same time. In a running
  * cluster at most a tenth of them restarts the container runtime or the kubelet at the same time.
  */
 export class Workers extends HostGroup {

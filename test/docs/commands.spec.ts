@@ -9,7 +9,7 @@ const { scripts } = JSON.parse(read("package.json")) as { scripts: Record<string
 const LAB = [...read("lab/cli.ts").matchAll(/(?:\.command|^\w+)\("(\w+)"/gm)].map(([, name]) => name);
 
 /** The commands of `ha`, with those below them such as `etcd status`. */
-const HA = readdirSync(join(ROOT, "ha"))
+const HA = readdirSync(join(ROOT, "ha"), { recursive: true, encoding: "utf8" })
   .filter((file) => file.endsWith(".ts"))
   .flatMap((file) => [...read(`ha/${file}`).matchAll(/\.command\("(\w+)"/g)].map(([, name]) => name));
 

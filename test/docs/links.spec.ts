@@ -1,6 +1,7 @@
 import { strict as assert } from "node:assert";
+import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { dirname, join } from "node:path";
 import { parse } from "yaml";
 import { parseCluster } from "../../components/spec/parse";
 import { anchors, code, links, pages, read, ROOT } from "./markdown";
@@ -17,13 +18,36 @@ describe("links between the documents", () => {
     });
   }
 
-  it("the table of contents lists every page of docs/, and the list of decisions every decision", () => {
-    for (const { file } of pages().filter((page) => page.file.startsWith("docs/"))) {
-      const folder = file.startsWith("docs/decisions/2") ? "docs/decisions" : "docs";
-      const path = relative(folder, file);
-      if (path !== "README.md")
-        assert(read(`${folder}/README.md`).includes(`](${path})`), `${file} is not listed`);
-    }
+  it("every page of docs/ is within two links of the README", () => {
+    const linkedFrom = (file: string): string[] =>
+      links(read(file))
+        .filter((link) => !/^[a-z]+:/.test(link))
+        .map((link) => join(dirname(file), link.replace(/#.*/, "")))
+        .filter((target) => target.endsWith(".md"));
+    const near = new Set(linkedFrom("README.md").flatMap((file) => [file, ...linkedFrom(file)]));
+    const far = pages().filter(({ file }) => file.startsWith("docs/") && !near.has(file));
+    assert.deepEqual(
+      far.map(({ file }) => file),
+      [],
+    );
+  });
+
+  it("every page that a message or a comment names exists", () => {
+    const pattern = '(^|[ ("`])docs/[a-z/-]+\\.md';
+    const found = execFileSync(
+      "git",
+      ["grep", "-ohE", pattern, "--", "components", "ha", "policies", "lab", "bench"],
+      {
+        cwd: ROOT,
+        encoding: "utf8",
+      },
+    );
+    const named = new Set(found.match(/docs\/\S+/g));
+    assert(named.size > 5);
+    assert.deepEqual(
+      [...named].filter((file) => !existsSync(join(ROOT, file))),
+      [],
+    );
   });
 });
 

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { execFileSync } from "node:child_process";
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 
 export const ROOT = resolve(__dirname, "..", "..");
 
@@ -21,7 +21,7 @@ export function pages(): Page[] {
 }
 
 export function read(file: string): string {
-  return readFileSync(join(ROOT, file), "utf8");
+  return readFileSync(resolve(ROOT, file), "utf8");
 }
 
 /** The text without fenced code, where brackets mean something else. */
@@ -58,7 +58,7 @@ export function section(text: string, name: string): string {
 /** Puts a text between the marks of a section, and keeps the rest of the file. */
 export function writeSection(file: string, name: string, body: string): void {
   const [before, , after] = sectionOf(read(file), name);
-  writeFileSync(join(ROOT, file), before + body + after);
+  writeFileSync(resolve(ROOT, file), before + body + after);
 }
 
 /** True if the tests are to write what they compare with (UPDATE_GOLDEN=1). */

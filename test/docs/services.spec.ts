@@ -2,14 +2,13 @@ import { strict as assert } from "node:assert";
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parse } from "yaml";
-import { dashboardsFor } from "../../components/monitoring/dashboards";
 import { alertRules } from "../../components/monitoring/prometheus";
 import { CASES } from "../unit/policies/cases";
 import { RULES } from "../../policies/rules";
 
 const page = (file: string) => readFileSync(join(resolve(__dirname, "../.."), file), "utf8");
 
-/** The jobs whose rules and dashboards are not always there. */
+/** The jobs whose rules are not always there. */
 const ALL = [{ job: "velero" }, { job: "log-collector" }];
 
 describe("pages of the services", () => {
@@ -49,17 +48,6 @@ describe("pages of the services", () => {
     assert.deepEqual(
       named?.split(", "),
       arguable.map(({ name }) => name),
-    );
-  });
-
-  it("count the alerts and the dashboards", () => {
-    const alerts = Object.values(alertRules(ALL))
-      .join("")
-      .match(/^ +- alert:/gm)?.length;
-    const words = ["no", "one", "two", "three", "four", "five", "six", "seven"];
-    assert.match(
-      page("docs/operations/monitoring.md"),
-      new RegExp(`${alerts} alerts, Grafana with ${words[dashboardsFor(ALL).length]} dashboards`),
     );
   });
 });

@@ -88,8 +88,8 @@ all_checks() {
 # settle GROUP FILE: repeats a group of checks until none fails or the time is over, and writes its last findings to FILE. After each try it
 # prints the first failure.
 settle() {
-  # The pauses grow, as the checks take processor time from services that are still starting: repeated every two seconds they took a third of a
-  # processor on the lab's first master. The group "network" mostly waits in a watch, and takes longest anyway, so it is repeated soon.
+  # The pauses grow, as the checks take CPU time from services that are still starting: repeated every two seconds they use a third of a
+  # CPU. The group "network" mostly waits in a watch, and takes longest anyway, so it is repeated soon.
   local pause=2
   [ "$1" != network ] || pause=0.3
   while :; do

@@ -12,8 +12,8 @@ const NAMESPACE = "clients";
 const TOOLS = "/tools";
 
 /**
- * CPU request of pods that send requests continuously. It sets the pod's share of a busy node's processors: with 10m the client itself got
- * no processor time for more than 10 s, and its requests counted as failed (docs/decisions/2026-12-17-clients-of-lab-tests.md).
+ * CPU request of pods that send requests continuously. It sets the pod's share of a busy node's processors: with 10m the client itself gets
+ * no CPU time for more than 10 s, and its requests count as failed.
  */
 export const CLIENT_CPU = "200m";
 

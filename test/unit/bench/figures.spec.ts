@@ -65,10 +65,8 @@ describe("figures of the benchmark", () => {
     assert(rows([upRun({})], [], []).every(({ unit }) => unit !== "x"));
   });
 
-  it("compare the sum of the processor time of hosts and machine", () => {
-    const ratio = rows([upRun({})], [scriptRun(50)], []).find(({ title }) =>
-      title.startsWith("processor time"),
-    );
+  it("compare the sum of the CPU time of hosts and machine", () => {
+    const ratio = rows([upRun({})], [scriptRun(50)], []).find(({ title }) => title.startsWith("CPU time"));
     assert.equal(ratio?.median, 2);
   });
 
@@ -78,7 +76,7 @@ describe("figures of the benchmark", () => {
     );
     assert.match(text, /^\| `up`, from booted .* \| 130\.0 s \| .* \| missed: at most 100 s \|$/m);
     assert.match(text, /^\| second `up`.* \| met: at most 15 s \|$/m);
-    assert.match(text, /^\| - added by the services \| 20\.0 s \| .* \| met: at most 90 s \|$/m);
+    assert.match(text, /^\| - added by the add-ons \| 20\.0 s \| .* \| met: at most 90 s \|$/m);
     assert.match(text, /^\| - memory .* \| 9\.0 GiB \| .* \| missed: at most 8 GiB \|$/m);
     assert.match(text, /^\| `up` without start-up : script \| 2\.00 x \| .* \| missed: at most 1\.25 x \|$/m);
   });

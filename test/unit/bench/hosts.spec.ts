@@ -46,22 +46,22 @@ describe("the report of exchanges of hosts", () => {
 
   it("judges the goals by the worst run", () => {
     const report = exchangeReport([exchange(0.2, 0), exchange(0.3, 0), exchange(1, 1)]);
-    assert.match(
-      report,
-      /^\| etcd member \| 3 \| longest gap of the API \| 0\.30 s \| 1\.00 s \| missed: under 1 s \|$/m,
-    );
-    assert.match(
-      report,
-      /^\| etcd member \| 3 \| failed requests to the Service \| 0 \| 1 \| missed: none \|$/m,
-    );
-    assert.match(report, /^\| etcd member \| 3 \| lost writes \| 0 \| 0 \| met: none \|$/m);
+    assert.match(report, /^\| longest gap of the API \| 0\.30 s \(1\.00 s\) \| missed: under 1 s \|$/m);
+    assert.match(report, /^\| failed requests to the Service \| 0 \(1\) \| missed: none \|$/m);
+    assert.match(report, /^\| lost writes \| 0 \(0\) \| met: none \|$/m);
+  });
+
+  it("misses a goal if any kind of host misses it", () => {
+    const report = exchangeReport([exchange(0.2, 0), exchange(0.2, 3, { kind: "worker" })]);
+    assert.match(report, /^\| median \(worst\) \| etcd member \| worker \| goal \|$/m);
+    assert.match(report, /^\| failed requests to the Service \| 0 \(0\) \| 3 \(3\) \| missed: none \|$/m);
   });
 
   it("has the time until Ready only for workers", () => {
     const report = exchangeReport([exchange(0.2, 0), exchange(0.2, 0, { kind: "worker", slowdown: 1.5 })]);
     const rows = report.split("\n").filter((line) => line.includes("first build"));
     assert.deepEqual(rows, [
-      "| worker | 1 | new worker until Ready : first build | 1.50 x | 1.50 x | met: at most 1.5 x |",
+      "| new worker until Ready : first build |  | 1.50 x (1.50 x) | met: at most 1.5 x |",
     ]);
   });
 });

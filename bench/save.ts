@@ -1,0 +1,25 @@
+import { cpus, totalmem } from "node:os";
+import { writeSection } from "../test/docs/markdown";
+
+/** Sections of docs/performance.md; `--save` of one benchmark replaces one of them. */
+export const SECTIONS = [
+  "build",
+  "hosts",
+  "restore",
+  "restore-large",
+  "backup",
+  "scale",
+  "scale-skip-checkpoints",
+] as const;
+
+/** Replaces a section of the page with new figures, below the command that measured them and this machine's hardware. */
+export function saveFigures(
+  section: (typeof SECTIONS)[number],
+  figures: string,
+  args: readonly string[] = process.argv.slice(2),
+  page = "docs/performance.md",
+): void {
+  const command = ["npm run bench --", ...args].join(" ");
+  const hardware = `${cpus().length} CPUs (${cpus()[0]?.model.trim()}), ${Math.round(totalmem() / 2 ** 30)} GiB`;
+  writeSection(page, section, `\`${command}\` on ${hardware}:\n\n${figures}`);
+}
