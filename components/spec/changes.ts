@@ -26,7 +26,7 @@ interface Setting {
   readonly recorded?: readonly [key: SettingKey, value: (cluster: Cluster) => string | undefined];
 }
 
-const KUBEADM = "kubeadm wrote it when the masters were built";
+const KUBEADM = "kubeadm wrote it when the control plane was built";
 const OBJECTS = "`up` changes the objects in the cluster";
 
 /** Every setting of the config. The functions below and docs/operations/changes.md read this table. The page has one row for `profile`. */
@@ -39,10 +39,7 @@ export const SETTINGS: readonly Setting[] = [
     "topology",
     (c) => c.topology,
   ]),
-  setting("architecture", "never", "the hosts keep their processors", [
-    "architecture",
-    (c) => c.architecture,
-  ]),
+  setting("architecture", "never", "the hosts keep their CPUs", ["architecture", (c) => c.architecture]),
   setting("kubernetesVersion", "never", "`up` can't upgrade a cluster yet", [
     "kubernetesVersion",
     (c) => c.versions.kubernetes,
@@ -113,14 +110,14 @@ export const SETTINGS: readonly Setting[] = [
     "by up",
     "between small and medium, while the control plane keeps its old values; to or from large: never",
   ),
-  setting("etcd.quotaGiB", "on new clusters", `${KUBEADM}, if they hold etcd`, [
+  setting("etcd.quotaGiB", "on new clusters", `${KUBEADM}, if etcd is stacked`, [
     "etcd.quotaGiB",
     (c) => (c.topology === "stacked" ? String(c.etcd.quotaBytes / GIB) : undefined),
   ]),
   setting("etcd.quotaGiB (external etcd)", "by up", "the members restart one after the other"),
   setting("etcd.fsyncP99Ms", "on new hosts", "the disk is measured before a member first starts"),
   setting("etcd.backup", "by up", "no member restarts for it"),
-  setting("artifacts", "by up", "programs with another checksum are exchanged, the others stay"),
+  setting("artifacts", "by up", "binaries with another checksum are replaced, the others stay"),
   setting("artifacts.registryMirror", "by up", "for images that are pulled from then on"),
   setting("ssh", "by up", "`up` itself reaches the hosts by it"),
   setting("storage", "by up", `${OBJECTS}; volumes stay where they are`),
@@ -137,10 +134,10 @@ export const SETTINGS: readonly Setting[] = [
   setting(HOST_LISTS.etcd, "by up", "new ones copy the data, then others [leave](hosts.md)"),
   setting(HOST_LISTS.worker, "by up", "new ones join, then others [leave](hosts.md)"),
   setting(HOST_LISTS.loadbalancer, "by up", "a new one is ready before another one [leaves](hosts.md)"),
-  setting("hosts[].name, address, role", "never", "[exchange the host](hosts.md), or restore its name"),
+  setting("hosts[].name, address, role", "never", "[replace the host](hosts.md), or restore its name"),
   setting("hosts[].rack, zone", "on new hosts", "a node keeps those that it joined with"),
   ...CA_NAMES.map((ca) =>
-    setting(caPath(ca), "never", "`up` can't exchange a CA yet", [ca, (c) => c.caFingerprints[caPath(ca)]]),
+    setting(caPath(ca), "never", "`up` can't rotate a CA yet", [ca, (c) => c.caFingerprints[caPath(ca)]]),
   ),
 ];
 

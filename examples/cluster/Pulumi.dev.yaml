@@ -27,17 +27,17 @@ config:
       # Masters, which hold etcd as well
       - name: master-1
         address: 192.168.10.101
-        role: master
+        role: control-plane
         ssh:
           hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAICz2Kst1HKLbqkkqaJL20c0Q+cDfmje4z7CI+a+eStZk
       - name: master-2
         address: 192.168.10.102
-        role: master
+        role: control-plane
         ssh:
           hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGGxhtWsF/v7s6+AWiKazU7aOjkNZabsm7uev6WPWbOz
       - name: master-3
         address: 192.168.10.103
-        role: master
+        role: control-plane
         ssh:
           hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAILp6B7vzKc63lFol1N9zxSjH9+ZfKtT4D4jFNIhZUDlg
       # Workers

@@ -89,7 +89,7 @@ describe("exchanging a host", () => {
   };
 
   it("runs nothing on other masters and on hosts of etcd, if it is a master", async () => {
-    assert.deepEqual([...new Set(await changedBy("master"))], ["lb"]);
+    assert.deepEqual([...new Set(await changedBy("control-plane"))], ["lb"]);
   });
 
   it("runs nothing on other hosts of etcd, if it is one of these", async () => {
@@ -100,7 +100,7 @@ describe("exchanging a host", () => {
 describe("a new master at the top of the list, in the place of a dead one", () => {
   it("leaves the removal of hosts and the checks to a master that is built", async () => {
     const config = written("large", ({ hosts }) => {
-      const dead = hosts.find((host) => host["role"] === "master");
+      const dead = hosts.find((host) => host["role"] === "control-plane");
       assert(dead);
       hosts.unshift({ ...dead, name: "new-master", ssh: { hostKey: exampleHostKey("new-master") } });
       dead["lost"] = true;
