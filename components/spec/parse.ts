@@ -78,7 +78,7 @@ export function parseCluster(input: unknown, { builtWith, ownCas }: ParseOptions
     ...ofChanges.errors,
     ...(spec ? uninstallable(spec) : []),
   ];
-  if (spec === undefined || errors.length > 0) throw new ConfigError(errors);
+  if (spec === undefined || errors.length > 0) throw new ConfigError(errors, ofRules.warnings);
   return deepFreeze({ ...spec, warnings: [...ofRules.warnings, ...ofChanges.warnings] });
 }
 
