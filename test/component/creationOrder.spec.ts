@@ -91,7 +91,10 @@ describe("order of a cluster with external etcd", () => {
     const before = run.waitsFor(run.named(check));
     for (const name of ["dev-network-calico", "dev-worker-worker-3-apply"])
       assert.ok(before.includes(name), name);
-    assert.deepEqual(before.filter((name) => /master-\d-apply$/.test(name)), [first]);
+    assert.deepEqual(
+      before.filter((name) => /master-\d-apply$/.test(name)),
+      [first],
+    );
     const deployments = run.of("kubernetes:apps/v1:Deployment");
     assert.ok(deployments.length > 0);
     for (const deployment of deployments)

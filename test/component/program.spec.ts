@@ -242,11 +242,14 @@ describe("program of a stack", () => {
   });
 
   it("refuses a stack of a later release, without a stack trace", async () => {
-    await assert.rejects(program("small", undefined, {}, { builtWith: { format: "99" } }), (error: unknown) => {
-      assert.ok(pulumi.RunError.isInstance(error));
-      assert.match(error.message, /has format 99/);
-      return true;
-    });
+    await assert.rejects(
+      program("small", undefined, {}, { builtWith: { format: "99" } }),
+      (error: unknown) => {
+        assert.ok(pulumi.RunError.isInstance(error));
+        assert.match(error.message, /has format 99/);
+        return true;
+      },
+    );
   });
 
   it("accepts fewer workers than its profile requires only after the cluster was built", async () => {

@@ -175,7 +175,8 @@ describe("the package, installed outside the checkout", function () {
 
   it("runs the example cluster, which reads its earlier run and has the outputs that the next one and ha need", () => {
     const types = whole.asked.map(({ type }) => type);
-    for (const type of ["pulumi:pulumi:StackReference", "ha-kubernetes:index:HaCluster"]) assert(types.includes(type), type);
+    for (const type of ["pulumi:pulumi:StackReference", "ha-kubernetes:index:HaCluster"])
+      assert(types.includes(type), type);
     assert.match(whole.asked.find(({ name }) => name === "team")?.provider ?? "", /small-stacked-api/);
     for (const name of ["access", "builtWith", "kubeconfig"]) assert(name in whole.exported, name);
   });
@@ -247,7 +248,11 @@ describe("the package, installed outside the checkout", function () {
   it("has the types that the examples need", () => {
     const types = ["--typeRoots", join(ROOT, "node_modules", "@types"), "--types", "node"];
     const tsc = join(ROOT, "node_modules", "typescript-native", "bin", "tsc");
-    for (const at of [join(projects.tarball, "cluster"), join(projects.tarball, "reuse"), join(projects.git, "services")])
+    for (const at of [
+      join(projects.tarball, "cluster"),
+      join(projects.tarball, "reuse"),
+      join(projects.git, "services"),
+    ])
       outside.run([tsc, "-p", "tsconfig.json", ...types], at);
   });
 });

@@ -32,6 +32,10 @@ export async function upWithRelease(format: Format): Promise<EventFollower> {
 
 /** Runs `ha` of an earlier release on the lab's stack; returns its standard output. */
 export async function haOfRelease(format: Format, ...args: string[]): Promise<string> {
-  const { command, args: words, options } = await haCommand({ ...lab, root: await checkOut(format) }, ...args);
+  const {
+    command,
+    args: words,
+    options,
+  } = await haCommand({ ...lab, root: await checkOut(format) }, ...args);
   return run(command, words, options);
 }

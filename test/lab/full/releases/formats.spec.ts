@@ -24,7 +24,8 @@ spec:
   volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]
 `;
 
-const inPod = (command: string) => kubectl("-n", "survival-check", "exec", "volume", "--", "sh", "-c", command);
+const inPod = (command: string) =>
+  kubectl("-n", "survival-check", "exec", "volume", "--", "sh", "-c", command);
 
 /** Nodes and the objects that Pulumi manages, with their uids, which are new if one was registered or created anew. */
 const uids = () =>
@@ -67,7 +68,9 @@ for (const [format, shape] of CASES)
 
     it("is carried on by a plain up, with its nodes, objects, pods and volume", async () => {
       const { steps } = await up();
-      const gone = steps.filter(({ op, name }) => /delete|replace/.test(op) && !/-check$|-script$/.test(name));
+      const gone = steps.filter(
+        ({ op, name }) => /delete|replace/.test(op) && !/-check$|-script$/.test(name),
+      );
       assert.deepEqual(
         gone.map(({ op, name }) => `${op} ${name}`),
         [],
