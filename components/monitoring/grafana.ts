@@ -33,7 +33,13 @@ export function grafana(
     namespace,
     scrapeTargets,
     loki,
-  }: { namespace: string; scrapeTargets: readonly ScrapeTarget[]; loki: string | undefined },
+    after,
+  }: {
+    namespace: string;
+    scrapeTargets: readonly ScrapeTarget[];
+    loki: string | undefined;
+    after: readonly pulumi.Resource[];
+  },
   opts: pulumi.CustomResourceOptions,
 ): { deployment: pulumi.Resource; password: pulumi.Output<string> } {
   const { core, apps } = kubernetes;
@@ -78,7 +84,7 @@ export function grafana(
         },
       },
     },
-    { ...opts, dependsOn: [secret, configMap("", files), configMap("-dashboards", dashboards)] },
+    { ...opts, dependsOn: [secret, configMap("", files), configMap("-dashboards", dashboards), ...after] },
   );
   return { deployment, password: password.result };
 }

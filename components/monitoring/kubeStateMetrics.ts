@@ -21,7 +21,7 @@ const RESOURCES: Record<string, string[]> = {
 /** Installs kube-state-metrics, which exports the state of Kubernetes objects as metrics. One replica is enough, as it stores nothing. */
 export function kubeStateMetrics(
   name: string,
-  { namespace, maxNodes }: { namespace: string; maxNodes: number },
+  { namespace, maxNodes, after }: { namespace: string; maxNodes: number; after: readonly pulumi.Resource[] },
   opts: pulumi.CustomResourceOptions,
 ): pulumi.Resource {
   const metadata = { name: NAME, namespace, labels: LABELS };
@@ -47,7 +47,7 @@ export function kubeStateMetrics(
         template: { metadata: { labels: LABELS }, spec: podSpec(memoryMiB(maxNodes)) },
       },
     },
-    { ...opts, dependsOn: account },
+    { ...opts, dependsOn: [...account, ...after] },
   );
 }
 

@@ -49,11 +49,11 @@ export class Monitoring extends pulumi.ComponentResource {
     const volumeArgs = { namespace, volumeClass, after: [this.namespace, ...after] };
     nodeExporter(name, namespace, inNamespace);
     const grafanaParts = monitoring.grafana
-      ? grafana(name, { namespace, scrapeTargets, loki: args.loki }, inNamespace)
+      ? grafana(name, { namespace, scrapeTargets, loki: args.loki, after }, inNamespace)
       : undefined;
     this.grafanaPassword = grafanaParts?.password;
     this.ready = [
-      kubeStateMetrics(name, { namespace, maxNodes }, inNamespace),
+      kubeStateMetrics(name, { namespace, maxNodes, after }, inNamespace),
       alertmanager(name, { ...volumeArgs, receivers, secrets }, inNamespace),
       prometheus(name, { ...volumeArgs, monitoring, scrapeTargets }, inNamespace),
       ...(grafanaParts ? [grafanaParts.deployment] : []),

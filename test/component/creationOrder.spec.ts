@@ -95,7 +95,7 @@ describe("order of a cluster with external etcd", () => {
       before.filter((name) => /master-\d-apply$/.test(name)),
       [first],
     );
-    const deployments = run.of("kubernetes:apps/v1:Deployment");
+    const deployments = ["Deployment", "StatefulSet"].flatMap((kind) => run.of(`kubernetes:apps/v1:${kind}`));
     assert.ok(deployments.length > 0);
     for (const deployment of deployments)
       assert.ok(run.waitsFor(deployment).includes(check), deployment.name);
