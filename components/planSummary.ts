@@ -24,20 +24,29 @@ export function planSummary(cluster: ClusterSpec): Record<string, unknown> {
     backup: backup !== undefined,
     // Not `living` itself, which would show as a change in the second `up` of every cluster.
     ...(isReplacingHosts(cluster) && { replacingHosts: true }),
+    ...(isQuorumIncomplete(cluster) && { incompleteQuorum: true }),
   };
 }
 
-/** Whether a running cluster has lost hosts, or numbers of hosts that a new one may not have. */
+/** Whether a running cluster has numbers of hosts that a new one may not have. */
 function isReplacingHosts(cluster: ClusterSpec): boolean {
-  const { living, lostHosts, hosts, profile, loadBalancer } = cluster;
-  const isOff = (counted: Counted, { length }: readonly HostSpec[]): boolean =>
-    !isAllowedCount(counted, length, PROFILES[profile], false);
+  const { hosts, loadBalancer } = cluster;
   return (
-    living &&
-    (lostHosts.length > 0 ||
-      isOff("masters", hosts.masters) ||
-      isOff("etcdMembers", etcdHosts(cluster)) ||
-      isOff("workers", hosts.workers) ||
-      (loadBalancer.mode === "haproxy" && isOff("loadBalancers", hosts.loadBalancers)))
+    isQuorumIncomplete(cluster) ||
+    isOff(cluster, "workers", hosts.workers) ||
+    (loadBalancer.mode === "haproxy" && isOff(cluster, "loadBalancers", hosts.loadBalancers))
   );
+}
+
+/** Whether that is so for its control plane nodes or etcd members, or one is lost: the others may then be crowded in a rack. */
+function isQuorumIncomplete(cluster: ClusterSpec): boolean {
+  return (
+    cluster.lostHosts.some(({ role }) => role === "master" || role === "etcd") ||
+    isOff(cluster, "masters", cluster.hosts.masters) ||
+    isOff(cluster, "etcdMembers", etcdHosts(cluster))
+  );
+}
+
+function isOff({ living, profile }: ClusterSpec, counted: Counted, { length }: readonly HostSpec[]): boolean {
+  return living && !isAllowedCount(counted, length, PROFILES[profile], false);
 }

@@ -57,8 +57,8 @@ export const CLUSTER_RULES: readonly Rule[] = [
     name: "quorum-over-racks",
     level: "mandatory",
     description:
-      "No rack has more than half of the masters or etcd members, if the hosts have racks; except while hosts are replaced.",
-    judge: ofCluster((props) => (isReplacingHosts(props) ? [] : crowded(props, "rack"))),
+      "No rack has more than half of the masters or etcd members, if the hosts have racks; except while one of them is replaced.",
+    judge: ofCluster((props) => (at(props, "incompleteQuorum") === true ? [] : crowded(props, "rack"))),
   },
   {
     name: "quorum-over-zones",

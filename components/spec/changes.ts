@@ -168,7 +168,8 @@ export function noteOfNode(cluster: Cluster): string {
 }
 
 /** Settings of a running cluster that the config changes although `up` can't. */
-export function changesSince({ settings, hosts }: ClusterRecord, cluster: Cluster): Problems {
+export function changesSince(record: ClusterRecord, cluster: Cluster): Problems {
+  const { settings } = record;
   const changed = (effect: Effect, message: string, cure: string): Problem[] =>
     valuesOf(cluster, effect)
       .filter(({ key, now }) => (settings[key] ?? now) !== now)
@@ -181,7 +182,7 @@ export function changesSince({ settings, hosts }: ClusterRecord, cluster: Cluste
   return {
     errors: [
       ...changed("never", "up can't change that on a living cluster", "build a new cluster beside this one"),
-      ...changedHosts(hosts, cluster),
+      ...changedHosts(record, cluster),
     ],
     warnings: changed(
       "on new clusters",

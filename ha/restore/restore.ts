@@ -159,9 +159,10 @@ function lock(member: Remote): Promise<void> {
   });
 }
 
-/** The last full line of a PEM certificate, as `ca_line` prints it. It identifies the cluster of a snapshot that has no id. */
+/** The last full line of the first certificate in a PEM file, as `ca_line` prints it. It identifies the cluster of a snapshot that has no id. */
 function lineOf(certificate: string): string {
-  const line = certificate.split(/\r?\n/).findLast((text) => text.length === 64);
+  const [first = ""] = certificate.split("-----END");
+  const line = first.split(/\r?\n/).findLast((text) => text.length === 64);
   if (line === undefined) throw new Error("the CA in the kubeconfig is not a PEM certificate");
   return line;
 }

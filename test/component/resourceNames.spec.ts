@@ -19,12 +19,7 @@ describe("names of resources", () => {
       const found = run.of("ha-kubernetes:index:RemoteHost").map((host) => host.name);
       assert.deepEqual(
         found.sort(),
-        [
-          ...expected,
-          `${name}-checks-master`,
-          `${name}-cni-master`,
-          `${name}-removal-master`,
-        ].sort(),
+        [...expected, `${name}-checks-master`, `${name}-cni-master`, `${name}-removal-master`].sort(),
       );
     });
   }

@@ -46,6 +46,8 @@ phase_network() {
   while :; do
     if state=$(network_state 2>"$LOG_DIR/pod-network"); then
       grep -q '^waits ' <<<"$state" || return 0
+      # A pod that an earlier run has left failing pauses for up to five minutes, even if the operator has repaired the cause.
+      [[ ${#reached[@]} -gt 0 || $state != *BackOff* ]] || param[stall]=$((param[stall] * 3))
       while read -r line; do
         [[ $line != pulls* && -n ${reached[$line]:-} ]] || progress=$SECONDS
         reached[$line]=yes

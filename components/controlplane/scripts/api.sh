@@ -23,6 +23,7 @@ await_api_server() {
 }
 
 readonly API_MANIFEST=/etc/kubernetes/manifests/kube-apiserver.yaml
+readonly ETCD_MANIFEST=/etc/kubernetes/manifests/etcd.yaml
 # Files that the API server reads only when it starts.
 readonly API_FILES=(/etc/kubernetes/ha/{audit-policy,authentication,admission,encryption}.yaml)
 
@@ -48,6 +49,7 @@ api_update() {
   api_changed || return 0
   rm -f "$STATE_DIR/applied/kube-apiserver"
   step "end API server" end_static_pods 10 kube-apiserver
+  [ -n "$ETCD_ENDPOINTS" ] || step "etcd's manifest" stacked_never_begin
   step "start API server" phase_api_start
 }
 
@@ -93,9 +95,8 @@ member_start() {
 
 # member_join MEMBERS: starts this member without data, as a new member of a running cluster, with the same arguments as `kubeadm join`.
 member_join() {
-  local manifest=/etc/kubernetes/manifests/etcd.yaml
   sed -E -e '/- --initial-cluster-state=/d' \
-    -e "s|^( *- --initial-cluster)=.*|\1=$1\n\1-state=existing|" "$manifest" | put_file "$manifest" 0600
+    -e "s|^( *- --initial-cluster)=.*|\1=$1\n\1-state=existing|" "$ETCD_MANIFEST" | put_file "$ETCD_MANIFEST" 0600
   member_start
 }
 

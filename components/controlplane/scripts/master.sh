@@ -55,6 +55,7 @@ master_build() {
   if cluster_found; then
     : | put_file "$STATE_DIR/kubeadm-started" 0644
     [ "${param[joins]}" != true ] || step "etcd's members" retry 60 2 note_etcd_servers
+    step "namespace" retry 60 2 own_namespace
     step "join" master_join
     return
   fi
@@ -73,8 +74,7 @@ master_update() {
   if node_changed || api_changed || certificates_due; then
     # A master whose API server does not answer needs no turn: its restart disturbs no client, and may repair it.
     if retry 30 1 master_answers; then
-      # A cluster of format 1 lacks the namespace of the Leases.
-      own_kubectl get namespace ha-kubernetes || step "cluster objects" cluster_objects
+      step "namespace" retry 60 2 own_namespace
       step "turn" lease_take restart-master 1
       step "other masters" retry 300 2 others_answer || die \
         "this master has to restart, and no other API server is ready to serve meanwhile" "the other masters are down" \
@@ -86,6 +86,12 @@ master_update() {
   lease_end 0
   step "cluster objects" cluster_objects
   step "etcd's members" retry 60 2 note_etcd_servers
+}
+
+# own_namespace: gives a cluster of format 1 the package's namespace, with its objects, which joins and turns need.
+own_namespace() {
+  [ -n "$(kubectl --kubeconfig "$ADMIN" get namespace ha-kubernetes --ignore-not-found -o name)" ] ||
+    embedded bootstrap.yaml | kubectl --kubeconfig "$ADMIN" apply --validate=false -f -
 }
 
 # others_answer: true if another master's API server is ready, and was so for 2 s, or if there is no other master. It reads their addresses from

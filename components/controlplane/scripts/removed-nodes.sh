@@ -9,7 +9,7 @@ readonly LEASE_POLICY=removed-nodes.ha-kubernetes.io
 
 # Runs after `ha restore`, as a snapshot has the objects of the release that took it.
 phase_bootstrap() {
-  bootstrap_objects
+  cluster_objects
 }
 
 # bootstrap_objects: the old policy goes last, so that a removed host is refused all the time, and a killed run is repeated.

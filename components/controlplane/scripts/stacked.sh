@@ -51,6 +51,16 @@ stacked_begin() {
   wait "$server" || true
 }
 
+# stacked_never_begin: gives the first member of a cluster of format 1 the setting of stacked_begin. That restarts the member, so it is left
+# for a later change of the API server unless the others have a quorum without it.
+stacked_never_begin() {
+  local id
+  ! grep -q -e --initial-cluster-state= "$ETCD_MANIFEST" && cluster_answers_at "${param[address]}" || return 0
+  id=$(awk -v address="${param[address]}" '$3 == address { print $1 }' <<<"$members")
+  quorum_without "$id" "$members" || return 0
+  sed -E 's|^( *- --initial-cluster)=.*|&\n\1-state=existing|' "$ETCD_MANIFEST" | put_file "$ETCD_MANIFEST" 0600
+}
+
 # stacked_make_room: removes an older member of this master from etcd, such as that of a killed join, and dead ones of masters that have left the
 # config. With them etcd takes no new member.
 stacked_make_room() {

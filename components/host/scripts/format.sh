@@ -15,7 +15,8 @@ host_format() {
   echo "$FORMAT" | put_file "$STATE_DIR/format" 0644
 }
 
-# notes_to_format_3: gives the settings of a node their stable keys, by the embedded lines "OLD<tab>NEW", and deletes notes that only format 1 read.
+# notes_to_format_3: gives the settings of a node their stable keys, by the embedded lines "OLD<tab>NEW".
+# The notes `master` and `worker` stay: without them a script of format 1 would reset the node.
 notes_to_format_3() {
   local settings
   if [ -e "$STATE_DIR/built" ]; then
@@ -25,5 +26,4 @@ notes_to_format_3() {
       $1 !~ /^hosts /' - "$STATE_DIR/built")
     printf '%s\n' "$settings" | put_file "$STATE_DIR/built" 0644
   fi
-  rm -f "$STATE_DIR"/{master,worker}
 }

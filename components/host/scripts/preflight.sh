@@ -99,19 +99,20 @@ preflight_fsync() {
     "a slow or shared disk" "put $1 on a local SSD; accepted are $2 ms"
 }
 
-# same_cas FILE...: ends with an error if a CA that this host trusts is not among the files that the stack has sent, in $secrets. A program
+# same_cas FILE...: ends with an error if a CA that this host trusts is not in the file of that path that the stack has sent, in $secrets. A program
 # that forgets the operator's own CA gets a new one, which no other host and no client trusts.
 same_cas() {
-  local file
+  local file sent
   for file in "$@"; do
-    [ ! -e "$file" ] || [[ $secrets == *"$(ca_line "$file")"* ]] || die "the stack has another CA than this host's $file" \
+    sent=${secrets#*"=== $file"}
+    [ ! -e "$file" ] || [[ ${sent%%$'\n=== '*} == *"$(ca_line "$file")"* ]] || die "the stack has another CA than this host's $file" \
       "the program or the stack's config has lost or changed one of the operator's own CAs" "give it the CA with which the cluster was built, then pulumi up again"
   done
 }
 
-# ca_line FILE: prints a line of a certificate in PEM that identifies it: the last full one, which is part of the signature.
+# ca_line FILE: prints a line of the first certificate in a PEM file that identifies it: the last full one, which is part of the signature.
 ca_line() {
-  grep -oE '^[A-Za-z0-9+/]{64}' "$1" | tail -n 1
+  sed '/END CERTIFICATE/q' "$1" | grep -oE '^[A-Za-z0-9+/]{64}' | tail -n 1
 }
 
 # first_time: true until `claim` has run on this host for this cluster. Parameter `cluster`: the cluster's id.

@@ -1,5 +1,5 @@
 import type { Problem } from "../problems";
-import type { RecordedHost } from "../record/record";
+import type { ClusterRecord, RecordedHost } from "../record/record";
 import type { ClusterSpec, HostSpec, Role } from "../types";
 
 /** Labels of the hosts of each role, in messages and docs. */
@@ -12,7 +12,7 @@ export const HOST_LISTS = {
 
 /** Changes of the hosts that `up` can't carry over to a living cluster. */
 export function changedHosts(
-  before: readonly RecordedHost[],
+  { hosts: before, format }: ClusterRecord,
   { hosts, lostHosts }: Pick<ClusterSpec, "hosts" | "lostHosts">,
 ): Problem[] {
   const lost = new Set(lostHosts.map(({ name }) => name));
@@ -26,10 +26,23 @@ export function changedHosts(
         const known = byName.get(host.name);
         return known ? changedHost(host, known) : takenAddress(host, byAddress.get(host.address));
       }),
+    ...(format === 1 ? leftUnguarded(old, Object.values(hosts).flat()) : []),
     ...allExchanged("master", before, hosts.masters, lost),
     ...allExchanged("etcd", before, hosts.etcd, lost),
     ...allExchanged("loadbalancer", before, hosts.loadBalancers, lost),
   ];
+}
+
+/** Hosts of format 1 that have left the config: they still have that format's script, whose wipe asks for no drain and no quorum. */
+function leftUnguarded(before: readonly RecordedHost[], hosts: readonly HostSpec[]): Problem[] {
+  return before
+    .filter((old) => !hosts.some(({ name }) => name === old.name))
+    .map(({ name }) => ({
+      path: `hosts (${name})`,
+      value: "",
+      message: "has left the config, but the release that built the cluster can't remove it safely",
+      cure: "put its entry back, with `lost: true` if it is dead, and run `pulumi up`; then delete the entry",
+    }));
 }
 
 /** A host keeps its address and role: `up` would build the new host, then wipe the old one, which may be the same machine. */

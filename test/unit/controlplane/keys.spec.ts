@@ -45,6 +45,7 @@ describe("the keys of a running control plane node", () => {
     const files = {
       "/var/pki/sa.key": "signs tokens\n",
       "/var/pki/ca.crt": certificate(ca),
+      "/var/pki/etcd/ca.crt": certificate("e"),
       [ENCRYPTION]: encryptionConfig(keys),
     };
     const script = render({
@@ -78,6 +79,14 @@ describe("the keys of a running control plane node", () => {
     host.write(ENCRYPTION, encryptionConfig([OLD]));
     await send([OLD]);
     assert.equal(host.read(ENCRYPTION), encryptionConfig([OLD]));
+  });
+
+  it("stay if the stack has another CA below the same root, or has this one for another purpose", async () => {
+    host.write("/var/pki/ca.crt", certificate("b") + certificate("a"));
+    assert.match((await send([OLD])).stderr, /another CA than this host's \/var\/pki\/ca\.crt/);
+    host.write("/var/pki/ca.crt", certificate("a"));
+    host.write("/var/pki/etcd/ca.crt", certificate("a"));
+    assert.match((await send([OLD])).stderr, /another CA than this host's \/var\/pki\/etcd\/ca\.crt/);
   });
 
   for (const [title, keys, ca, words] of [

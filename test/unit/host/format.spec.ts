@@ -26,12 +26,10 @@ describe("the notes on a host", () => {
       `${NOTES}/built`,
       "name\ttest\nprofile (pod network of each node)\t/24\nhosts (masters)\tm1 192.0.2.1\n",
     );
-    host.write(`${NOTES}/master`, "");
     const { status, stderr } = await run("node_unchanged");
     assert.equal(status, 0, stderr);
     assert.equal(host.read(`${NOTES}/built`), "name\ttest\nnetwork.nodeCidrMaskSize\t/24\n");
     assert.equal(host.read(`${NOTES}/format`), `${FORMAT}\n`);
-    assert.ok(!existsSync(host.at(`${NOTES}/master`)));
   });
 
   it("of an earlier format still refuse a change of a setting whose key is new", async () => {

@@ -104,8 +104,10 @@ describe("the config's rules and the mandatory policies", () => {
     });
 
   it("leave it to the policy to refuse a quorum in one rack, once the replacement is over", () => {
-    const cluster = accepted(configOf("small", "external", { etcd: "a a c" }), true);
-    assert.deepEqual(broken(planSummary(cluster!)), ["quorum-over-racks"]);
+    for (const worker of ["a b c", "a b c!"]) {
+      const cluster = accepted(configOf("small", "external", { etcd: "a a c", worker }), true);
+      assert.deepEqual(broken(planSummary(cluster!)), ["quorum-over-racks"], worker);
+    }
   });
 
   it("see the same summary in the second run as in the first, which is no change in a preview", () => {

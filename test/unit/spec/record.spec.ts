@@ -8,7 +8,7 @@ import {
 } from "../../../components/spec";
 import { SETTINGS } from "../../../components/spec/changes";
 import { FORMAT, SETTING_KEYS } from "../../../components/spec/record/record";
-import { goodConfig, problemsOf } from "./configs";
+import { goodConfig, problemsOf, without } from "./configs";
 
 const BUNDLE = { source: "bundle", baseUrl: "https://files.example.com", manifestSha256: "5".repeat(64) };
 
@@ -51,6 +51,26 @@ describe("the record of a cluster", () => {
   it("keeps keys that a program has added", () => {
     const next = builtWith(parseCluster(goodConfig()), { ...stored, team: "a", adoptedKeys: "yes" });
     deepEqual([next["team"], readRecord(next).adopted], ["a", true]);
+  });
+});
+
+describe("a cluster of format 1", () => {
+  const before = {
+    name: "test",
+    "hosts (masters)": "master-1 192.168.10.101, master-2 192.168.10.102, master-3 192.168.10.103",
+  };
+
+  it("lets no control plane node leave in the up that carries it on, unless it is lost", () => {
+    match(
+      problemsOf(without(["master-3"]), { builtWith: before })[0] ?? "",
+      /^hosts \(master-3\).* has left the config/,
+    );
+    const config = goodConfig();
+    Object.assign(
+      config.hosts.find(({ name }) => name === "master-3")!,
+      { lost: true },
+    );
+    deepEqual(problemsOf(config, { builtWith: before }), []);
   });
 });
 

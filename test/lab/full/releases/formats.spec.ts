@@ -82,6 +82,11 @@ for (const [format, shape] of CASES)
         assert.equal(await runOn(host, "cat /var/lib/ha-kubernetes/format"), String(FORMAT), host);
     });
 
+    if (shape === STACKED)
+      it("has no member that would begin an empty cluster after the loss of its data", async () => {
+        for (const host of MASTERS) await runOn(host, "pgrep -af '^etcd .*--initial-cluster-state=existing'");
+      });
+
     it("is not changed by a second up", assertUpChangesNothing);
 
     it("goes back to a snapshot, of that release if it had any, and is healthy then", async () => {
