@@ -6,7 +6,6 @@ import { join } from "node:path";
 import { inLabNetwork, STACK, type Lab } from "./lab";
 import { checkpointFile } from "./checkpoint";
 import { EventPipe } from "./eventPipe";
-import { chartsOf } from "./ownFiles";
 import { run } from "./run";
 
 /** The lab's Pulumi engine: it has its own home, state, passphrase and config, and runs in the lab's network namespace. */
@@ -30,7 +29,6 @@ export class Engine {
       PULUMI_CONFIG_PASSPHRASE_FILE: join(this.lab.dir, "passphrase"),
       // The Kubernetes provider leaves a kubeconfig in the temporary folder; here it is removed together with the lab.
       TMPDIR: join(this.lab.dir, "tmp"),
-      ...(existsSync(chartsOf(this.lab)) && { HA_KUBERNETES_CHARTS: chartsOf(this.lab) }),
       PULUMI_SKIP_UPDATE_CHECK: "true",
       // The engine writes the whole state with every step; compressed it is less than half as big.
       PULUMI_DIY_BACKEND_GZIP: "true",

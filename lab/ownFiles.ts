@@ -24,9 +24,9 @@ export async function checkOwnFiles({ cni, images, charts }: Shape): Promise<Arc
   const archives = images === undefined ? [] : await archivesIn(images);
   if (cni !== "calico") return archives;
   const brought = archives.flatMap((archive) => archive.images);
-  const missing = cniImages(cni, versionsFor(DEFAULT_KUBERNETES_VERSION)!).filter(
-    (image) => !brought.includes(image),
-  );
+  const versions = versionsFor(DEFAULT_KUBERNETES_VERSION);
+  if (!versions) throw new Error(`versions.ts lacks Kubernetes ${DEFAULT_KUBERNETES_VERSION}`);
+  const missing = cniImages(cni, versions).filter((image) => !brought.includes(image));
   const chart = chartOf("tigera-operator").file;
   const problems = [
     ...(missing.length > 0

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { parse, stringify } from "yaml";
 import { BUNDLE_SERVER, OBJECT_STORE, STACK, type Lab } from "./lab";
 import { BUCKET } from "./objectStore";
+import { chartsOf } from "./ownFiles";
 import { hostsOf, profileOf, type Part, type Shape } from "./labHosts";
 
 /** Debian 12's nginx, packed by images/build.sh. */
@@ -59,9 +60,14 @@ export async function writeStackConfig(lab: Lab, shape: Shape, bundle: string, f
     ignorePreflightErrors: ["SystemVerification", ...(availableParallelism() < 2 ? ["NumCPU"] : [])],
     hosts,
   };
-  await writeFile(file, stringify({ ...old, config: { ...old.config, "ha-kubernetes:cluster": cluster } }), {
-    mode: 0o600,
-  });
+  const charts = shape.charts === undefined ? {} : { "ha-kubernetes:chartsDirectory": chartsOf(lab) };
+  await writeFile(
+    file,
+    stringify({ ...old, config: { ...old.config, ...charts, "ha-kubernetes:cluster": cluster } }),
+    {
+      mode: 0o600,
+    },
+  );
 }
 
 /** The parts of the cluster's config that tests and benchmarks change. */

@@ -12,7 +12,7 @@ const FETCH = __filename.endsWith(".ts") ? "npm run charts" : "node_modules/.bin
 
 /** File of a Helm chart on this machine. */
 export interface ChartFile {
-  /** Path of the .tgz file, best relative to the project, as it is in the stack's state. Default: upstream's file name in charts/, or in the directory that HA_KUBERNETES_CHARTS names. */
+  /** Path of the .tgz file, best relative to the project, as it is in the stack's state. Default: upstream's file name in charts/. */
   readonly path?: string;
   /** sha256 of the file in hex. Default: the file's line in SHA256SUMS in the same directory, which `ha charts` writes, else the checksum that the package brings. */
   readonly sha256?: string;
@@ -32,7 +32,7 @@ export function verifyChart(
   { title, file }: Pick<Chart, "title" | "file">,
   chart: ChartFile = {},
 ): VerifiedChart {
-  const path = chart.path ?? join(process.env["HA_KUBERNETES_CHARTS"] ?? "charts", file);
+  const path = chart.path ?? join("charts", file);
   if (!existsSync(path)) {
     throw new ChartError(
       `${title}'s chart ${path} is not there. Likely cause: it was never fetched on this machine. Next: ${FETCH}.`,

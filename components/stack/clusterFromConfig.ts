@@ -61,6 +61,7 @@ export async function clusterFromConfig(
   const cluster = new HaCluster(
     spec.name,
     {
+      ...config.charts(),
       ...charts,
       cluster: spec,
       privateKey,

@@ -1,4 +1,7 @@
+import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
+import { chartOf, type ChartName } from "../charts/charts";
+import type { HaClusterArgs } from "../clusterArgs";
 import type { ExistingCa } from "../pki/certificates";
 import type { ClusterKeys } from "../pki/clusterKeys";
 import { secretNames } from "../spec/secretNames";
@@ -17,6 +20,18 @@ export class StackConfig {
   /** The cluster as the operator has written it. */
   cluster(): unknown {
     return this.config.requireObject("cluster");
+  }
+
+  /** The charts' files, if the config names another directory than charts/ for them. */
+  charts(): Pick<HaClusterArgs, "calicoChart" | "cephChart" | "nfsChart"> {
+    const directory = this.config.get("chartsDirectory");
+    if (directory === undefined) return {};
+    const file = (name: ChartName): { path: string } => ({ path: join(directory, chartOf(name).file) });
+    return {
+      calicoChart: file("tigera-operator"),
+      cephChart: file("ceph-csi-rbd"),
+      nfsChart: file("csi-driver-nfs"),
+    };
   }
 
   /** The operator's own CA, if the config has one. */

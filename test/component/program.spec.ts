@@ -211,6 +211,11 @@ describe("program of a stack", () => {
     });
   });
 
+  it("looks for the charts in the directory that the config names", async () => {
+    const config = { sshPrivateKey: "key", chartsDirectory: "elsewhere" };
+    await assert.rejects(program("small", undefined, config, {}, false), /chart elsewhere\/tigera-operator-/);
+  });
+
   it("previews an example with Ceph without the chart of its driver and without its key", async () => {
     const { run } = await program("large");
     const made = run.all

@@ -11,7 +11,6 @@ import { testFolder } from "../support/folder";
 describe("images and charts that a user brings to the lab", () => {
   const folder = testFolder();
   const lab = (): Lab => ({ ...thisLab(), dir: join(folder(), "lab"), cache: folder() });
-  afterEach(() => delete process.env["HA_KUBERNETES_CHARTS"]);
 
   function archive(file: string, ...images: string[]): void {
     writeFileSync(join(folder(), "manifest.json"), JSON.stringify([{ RepoTags: images }]));
@@ -61,14 +60,14 @@ describe("images and charts that a user brings to the lab", () => {
     assert.equal(readFileSync(join(bundle, "manifest.txt"), "utf8"), "abc kubelet\n");
   });
 
-  it("are found by the stack, which refuses a chart that differs from the checksum beside it", async () => {
+  it("are pinned as they are, unless a checksum lies beside them", async () => {
     const chart = chartOf("tigera-operator");
     writeFileSync(join(folder(), chart.file), "a chart");
-    process.env["HA_KUBERNETES_CHARTS"] = chartsOf(lab());
+    const path = join(chartsOf(lab()), chart.file);
     await takeCharts(lab(), folder());
-    assert.equal(verifyChart(chart).path, join(chartsOf(lab()), chart.file));
+    assert.equal(verifyChart(chart, { path }).path, path);
     writeFileSync(join(folder(), "SHA256SUMS"), `${"0".repeat(64)}  ${chart.file}\n`);
     await takeCharts(lab(), folder());
-    assert.throws(() => verifyChart(chart), /pinned is 0{64}/);
+    assert.throws(() => verifyChart(chart, { path }), /pinned is 0{64}/);
   });
 });
