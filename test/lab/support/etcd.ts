@@ -26,3 +26,12 @@ export function quotas(): Promise<number[]> {
   const quota = `${metrics} | sed -n 's/^etcd_server_quota_backend_bytes //p'`;
   return Promise.all(MEMBERS.map(async (host) => Number(await runOn(host, quota)) / GIB));
 }
+
+/** Kills all members of external etcd and deletes their data. */
+export async function loseEtcd(): Promise<void> {
+  await Promise.all(
+    MEMBERS.map((host) =>
+      runOn(host, "systemctl kill -s KILL etcd; systemctl stop etcd; rm -rf /var/lib/etcd/member"),
+    ),
+  );
+}

@@ -5,7 +5,7 @@ import { runOn } from "./lab";
 import { eventually } from "./timeouts";
 import { vipOwners } from "./vip";
 
-/** Fails unless nodes and members of etcd are these hosts, each once, Ready or with a vote, and one load balancer has the VIP. Asks e2, or m1 with stacked etcd. */
+/** Fails unless nodes and members of etcd are these hosts, each once, Ready or with a vote, and one load balancer has the VIP. Asks e2, or with stacked etcd the first master. */
 export async function assertHosts(inConfig: ReadonlySet<string>): Promise<void> {
   const ofRoles = (roles: RegExp, text: string) =>
     [...inConfig]
@@ -21,7 +21,8 @@ export async function assertHosts(inConfig: ReadonlySet<string>): Promise<void> 
     assert.deepEqual(lines.map((line) => line.trim()).sort(), ofRoles(/^[mw]/, "True"));
   });
   const external = inConfig.has("e2");
-  const members = (await etcdctl(external ? "e2" : "m1", "member list")).split("\n");
+  const [master = "m1"] = [...inConfig].filter((name) => name.startsWith("m")).sort();
+  const members = (await etcdctl(external ? "e2" : master, "member list")).split("\n");
   assert.deepEqual(
     members
       .map((line) => line.split(", "))

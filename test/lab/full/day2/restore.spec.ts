@@ -5,12 +5,12 @@ import { CHECK_IMAGE } from "../../../../components/spec/artifacts";
 import { inLabNetwork } from "../../../../lab/lab";
 import { readState } from "../../../../lab/up";
 import { EXTERNAL, withCluster } from "../../support/cluster";
+import { loseEtcd } from "../../support/etcd";
 import { startHa } from "../../support/ha";
 import { apply, createNamespace, kubectl, NODES, waitFor, waitForNodes } from "../../support/kubectl";
 import { assertUpChangesNothing, lab, progress, runOn } from "../../support/lab";
 import { eventually, scaled } from "../../support/timeouts";
 import { ApiWriter } from "../../../../lab/probes/apiWriter";
-import { MEMBERS } from "../../../../lab/hostCommands";
 
 const NAMESPACE = "restore-test";
 const WRITES = "writes";
@@ -44,15 +44,6 @@ kind: Service
 metadata: {name: ${name}, namespace: ${NAMESPACE}}
 spec: {selector: {app: ${name}}, ports: [{port: 80, targetPort: 8080}]}
 `;
-
-/** Kills all members and deletes their data. */
-async function loseEtcd(): Promise<void> {
-  await Promise.all(
-    MEMBERS.map((host) =>
-      runOn(host, "systemctl kill -s KILL etcd; systemctl stop etcd; rm -rf /var/lib/etcd/member"),
-    ),
-  );
-}
 
 /** Starts a watch, as a controller does; `ended` resolves when the API server closes it. */
 async function openWatch(): Promise<{ ended: Promise<unknown> }> {

@@ -1,0 +1,42 @@
+import { strict as assert } from "node:assert";
+import * as hosts from "../../../lab/hosts/hosts";
+import { assertChecksPassed } from "../support/checks";
+import { STACKED, withNewHosts } from "../support/cluster";
+import { destroyAndCheck } from "../support/destroy";
+import { health } from "../support/ha";
+import { assertHosts } from "../support/hostAssertions";
+import { addHost, setLost } from "../support/hostLines";
+import { kubectl } from "../support/kubectl";
+import { lab, up } from "../support/lab";
+import { assertOneCluster } from "../support/clusterAssertions";
+import { eventually } from "../support/timeouts";
+
+describe("a cluster with stacked etcd", () => {
+  withNewHosts(STACKED);
+
+  it("is built and passes its checks", async () => {
+    assertChecksPassed(await up());
+    await eventually(60, assertOneCluster);
+  });
+
+  it("replaces its first control plane node, which is dead, in one `up` by `lost: true`", async () => {
+    await hosts.kill(lab, "m1");
+    await setLost("m1");
+    await addHost("m4", { ...STACKED, masters: 4 });
+    await eventually(120, () => kubectl("annotate", "namespace", "default", "without=m1", "--overwrite"));
+    assertChecksPassed(await up());
+    await eventually(60, () => assertHosts(new Set(["m2", "m3", "m4", "w1", "w2", "w3"])));
+  });
+
+  it("has nothing broken afterwards, according to `ha health`", () =>
+    eventually(120, async () => {
+      const { findings } = await health();
+      // The hosts share the machine's disk, which may be full for other reasons.
+      assert.deepEqual(
+        findings.filter(({ verdict, check }) => verdict === "fail" && check !== "disks"),
+        [],
+      );
+    }));
+
+  it("leaves the hosts like new when it is destroyed", () => destroyAndCheck());
+});
