@@ -2,17 +2,18 @@ import * as pulumi from "@pulumi/pulumi";
 import * as kubernetes from "@pulumi/kubernetes";
 import { requireCharts } from "./charts";
 import { ClusterChecks } from "./checks/clusterChecks";
+import { NetworkCheck } from "./checks/networkCheck";
 import type { HaClusterArgs } from "./clusterArgs";
 import { clusterHosts } from "./clusterHosts";
 import { clusterServices } from "./clusterServices";
 import { Network } from "./network";
-import type { ClusterSpec, HostSpec } from "./spec/types";
+import { planSummary } from "./planSummary";
 
 /** A highly available Kubernetes cluster on hosts that are reached over ssh. */
 export class HaCluster extends pulumi.ComponentResource {
   /** kubeconfig of the administrator, through the endpoint; secret. */
   readonly kubeconfig: pulumi.Output<string>;
-  /** Random id of the cluster, by which hosts and backups tell it from others. */
+  /** Id of the cluster, by which hosts and backups tell it from others. */
   readonly clusterId: pulumi.Output<string>;
   /** Address of the API. */
   readonly endpoint: pulumi.Output<string>;
@@ -53,19 +54,26 @@ export class HaCluster extends pulumi.ComponentResource {
       { cluster, calicoChart },
       { ...child, provider: this.provider },
     );
+    // The oldest master of a new cluster is the first one, and the others may still be joining.
+    const masters = cluster.living ? controlPlane.ready : controlPlane.api;
+    const networkCheck = new NetworkCheck(
+      `${name}-cni`,
+      { cluster, privateKey, after: [network, ...masters, ...workers.ready] },
+      child,
+    );
     // `destroy` wipes the hosts, so it need not delete each object through the API before.
     const inCluster = { ...child, provider: this.provider, deletedWith: this.provider };
     const scrapeTargets = [etcd, loadBalancers, network].flatMap((part) => part.scrapeTargets);
     const services = clusterServices(
       name,
-      { cluster, secrets, cephChart, nfsChart, scrapeTargets, after: [network, ...workers.ready] },
+      { cluster, secrets, cephChart, nfsChart, scrapeTargets, after: networkCheck.ready },
       inCluster,
     );
     // From a new cluster no host can leave, so its checks need not wait for that.
     const hosts = cluster.living ? removal.ready : [...controlPlane.ready, ...workers.ready];
     const checks = new ClusterChecks(
       `${name}-checks`,
-      { cluster, privateKey, after: [network, ...hosts, ...services.ready] },
+      { cluster, privateKey, after: [network, ...networkCheck.ready, ...hosts, ...services.ready] },
       child,
     );
 
@@ -82,28 +90,7 @@ export class HaCluster extends pulumi.ComponentResource {
 
 /**
  * Seconds that the provider waits for an answer of the API; its default is 32. It reads the schema of all objects right after the first API
- * server has started, which took longer on busy hosts, and can't create any object without the schema. A dead server is still noticed within
+ * server has started, which takes longer on busy hosts, and can't create any object without the schema. A dead server is still noticed within
  * 45 s, by pings on the connection.
  */
 const REQUEST_SECONDS = 300;
-
-/** Summary of the cluster, which previews show and policies read. */
-function planSummary(cluster: ClusterSpec): pulumi.Inputs {
-  const { profile, topology, hosts, loadBalancer, storage, monitoring, backup } = cluster;
-  const members = (list: readonly HostSpec[]) => list.map(({ name, rack, zone }) => ({ name, rack, zone }));
-  const all = Object.values(hosts).flat();
-  return {
-    profile,
-    topology,
-    masters: members(hosts.masters),
-    etcd: members(topology === "stacked" ? hosts.masters : hosts.etcd),
-    zones: [...new Set(all.flatMap(({ zone }) => zone ?? []))],
-    workers: hosts.workers.length,
-    loadBalancers: hosts.loadBalancers.length,
-    loadBalancerMode: loadBalancer.mode,
-    defaultClass: storage.defaultClass,
-    monitoring: monitoring.enabled,
-    receivers: Object.keys(monitoring.receivers).length,
-    backup: backup !== undefined,
-  };
-}

@@ -2,6 +2,7 @@
 import { Command } from "commander";
 import { addAdopt } from "./adopt/adopt";
 import { addBackup } from "./backup/backup";
+import { addCharts } from "./charts/charts";
 import { messageOf } from "./shared/errors";
 import { addEtcd } from "./etcd/etcd";
 import { addHealth } from "./health/health";
@@ -19,7 +20,7 @@ const program = new Command("ha")
   .addHelpText(
     "after",
     `
-Run it in the folder of Pulumi.yaml, where "pulumi up" runs too: hosts and keys are read from the stack's outputs and config.
+Run it in the directory of Pulumi.yaml, where "pulumi up" runs too: hosts and keys are read from the stack's outputs and config.
 Exit codes: 0 fine, 1 warnings, 2 broken, 3 unknown.
 
 Examples:
@@ -34,6 +35,7 @@ addRestore(program);
 addRepair(program);
 addReboot(program);
 addAdopt(program);
+addCharts(program);
 
 program.parseAsync().catch((error: unknown) => {
   process.stderr.write(`ha: ${messageOf(error)}\n`);

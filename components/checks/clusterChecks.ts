@@ -17,6 +17,8 @@ export interface ClusterChecksArgs {
   privateKey?: pulumi.Input<string>;
   /** Resources that are checked: nodes, network and services. */
   after: pulumi.Resource[];
+  /** @deprecated Give `privateKey`: the ssh key is all that the checks take from the `ControlPlane`. */
+  controlPlane?: { readonly privateKey: pulumi.Input<string> | undefined };
 }
 
 /** Parameters of the check that makes a volume. It uses the default class, except for NFS, where each check would leave an archived folder. */
@@ -28,8 +30,8 @@ function volumeParameters(storage: StorageSpec): { class: string; retains?: stri
 }
 
 /**
- * Checks the cluster from its oldest master, after the build and after changes of the topology, a version or a service. The checks have a script
- * of their own, so that changing them runs no other phase on that master.
+ * Checks the cluster from its oldest control plane node, after the build and after changes of the topology, a version or a service. The checks have a script
+ * of their own, so that changing them runs no other phase on that node.
  */
 export class ClusterChecks extends pulumi.ComponentResource {
   /** The findings, one per line; `parseFindings` reads them. */
@@ -47,11 +49,9 @@ export class ClusterChecks extends pulumi.ComponentResource {
       { role: "checks", variables: CHECK_VARIABLES, shell: [LIBRARY, ...CHECK_SCRIPTS].map(shellFile) },
       { parent: this },
     );
-    const master = new RemoteHost(
-      `${name}-master`,
-      { host, privateKey: args.privateKey, script },
-      { parent: this },
-    );
+    // oxlint-disable-next-line typescript/no-deprecated -- for the programs that still give it
+    const privateKey = args.privateKey ?? args.controlPlane?.privateKey;
+    const master = new RemoteHost(`${name}-master`, { host, privateKey, script }, { parent: this });
     const check = master.phase(
       "check",
       {

@@ -2,8 +2,8 @@ import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import { BACKUP_SCRIPT, backupFiles, backupParameters, backupSecrets, backupVariables } from "../etcd/backup";
-import { etcdEndpoints, MEMBER_SCRIPTS, STACKED_ETCDCTL_ENV } from "../etcd/config";
-import { firewallFiles, HostGroup, scriptOfRole, shellFile } from "../host";
+import { etcdEndpoints, IDENTITY_SCRIPT, MEMBER_SCRIPTS, STACKED_ETCDCTL_ENV } from "../etcd/config";
+import { firewallFiles, HostGroup, scriptOfRole, shellFile, type RemoteHost } from "../host";
 import { nodeFiles } from "../node/files";
 import { nodeLabels } from "../node/labels";
 import { NODE_SCRIPTS } from "../node/scripts";
@@ -24,7 +24,7 @@ export interface ControlPlaneArgs {
   /** Private ssh key; absent: the agent of SSH_AUTH_SOCK. */
   privateKey?: pulumi.Input<string>;
   /**
-   * Keys that encrypt a living cluster's Secrets in etcd, each 32 bytes in base64, the one for new Secrets first; one is made by default.
+   * Keys that encrypt a running cluster's Secrets in etcd, each 32 bytes in base64, the one for new Secrets first; one is made by default.
    * Add a new key at the end, and move it to the front with the next `up`: masters take the list one after the other.
    */
   encryptionKeys?: pulumi.Input<readonly string[]>;
@@ -35,14 +35,18 @@ export interface ControlPlaneArgs {
 }
 
 /**
- * The masters, built by kubeadm. The first one begins a new cluster if none answers at the endpoint; later all masters are equal. With external
+ * The control plane nodes, built by kubeadm. The first one begins a new cluster if none answers at the endpoint; later all nodes are equal. With external
  * etcd the others join at the same time, with stacked etcd one after the other, as etcd takes one new member at a time.
  */
 export class ControlPlane extends HostGroup {
-  /** Resources to depend on for an API that answers through the endpoint: the first master. */
+  /** Resources to depend on for an API that answers through the endpoint: the first control plane node. */
   readonly api: pulumi.Resource[];
-  /** Resources to depend on for all masters. */
+  /** Resources to depend on for all control plane nodes. */
   readonly ready: pulumi.Resource[];
+  /** The hosts of the control plane nodes, by name. */
+  readonly hosts: ReadonlyMap<string, RemoteHost>;
+  /** @deprecated Only for the argument `controlPlane` of `ClusterChecks`. */
+  readonly privateKey: pulumi.Output<string> | undefined;
 
   constructor(name: string, args: ControlPlaneArgs, opts?: pulumi.ComponentResourceOptions) {
     super("ha-kubernetes:index:ControlPlane", name, {}, opts);
@@ -52,7 +56,7 @@ export class ControlPlane extends HostGroup {
     const { masters } = cluster.hosts;
     // Changes when Pulumi renews its certificates, so that masters then renew those of kubeadm. Both topologies have this certificate.
     const certificates = { certificates_until: pki.apiserverEtcdClient.validUntil };
-    this.ready = this.rollOut(name, {
+    const { applied, remotes } = this.rollOut(name, {
       hosts: masters,
       lost: cluster.lostHosts.filter(({ role }) => role === "master"),
       privateKey: args.privateKey,
@@ -60,6 +64,7 @@ export class ControlPlane extends HostGroup {
       // etcd takes one new member at a time. Masters of a living cluster take turns by a Lease (node/scripts/lease.sh).
       rollout: { order: cluster.topology === "stacked" ? "one by one" : "first alone" },
       after: args.after,
+      formerNames: { stage: "prepare", apply: "kubeadm" },
       stage: () => ({ parameters: { cluster: pki.clusterId, ...certificates } }),
       apply: (host) => ({
         parameters: {
@@ -70,7 +75,11 @@ export class ControlPlane extends HostGroup {
         },
         secrets,
       }),
-    }).applied;
+    });
+    this.ready = applied;
+    this.hosts = new Map(remotes.map((remote) => [remote.host.name, remote]));
+    // oxlint-disable-next-line typescript/no-deprecated -- for the programs that still need it
+    this.privateKey = args.privateKey === undefined ? undefined : pulumi.secret(args.privateKey);
     this.api = this.ready.slice(0, 1);
     this.registerOutputs();
   }
@@ -113,12 +122,15 @@ function masterScript(name: string, cluster: ClusterSpec, parent: pulumi.Resourc
         ...NODE_SCRIPTS,
         BACKUP_SCRIPT,
         ...(cluster.topology === "stacked" ? MEMBER_SCRIPTS : []),
+        IDENTITY_SCRIPT,
+        join(scripts, "keys.sh"),
         join(scripts, "api.sh"),
         join(scripts, "stacked.sh"),
         join(scripts, "dns.sh"),
         join(scripts, "renew-certificates.sh"),
         join(scripts, "drain.sh"),
         join(scripts, "reboot.sh"),
+        join(scripts, "removed-nodes.sh"),
         join(scripts, "kubeadm.sh"),
         join(scripts, "master.sh"),
       ],

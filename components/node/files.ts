@@ -1,4 +1,5 @@
 import { noteOfNode } from "../spec/changes";
+import { FLAT_KEYS } from "../spec/record/flatRecord";
 import type { ClusterSpec } from "../spec/types";
 
 /** Embedded files that masters and workers share, by name. */
@@ -10,6 +11,9 @@ export function nodeFiles(cluster: ClusterSpec): Record<string, string> {
     "kubelet.service": KUBELET_UNIT,
     "10-kubeadm.conf": KUBELET_DROP_IN,
     built: noteOfNode(cluster),
+    "flat-keys": Object.entries(FLAT_KEYS)
+      .map(([key, flat]) => `${flat}\t${key}`)
+      .join("\n"),
     ...(cluster.artifacts.registryMirror && { "hosts.toml": mirrorConfig(cluster.artifacts.registryMirror) }),
   };
 }
@@ -30,8 +34,8 @@ fs.inotify.max_user_watches = 524288
 
 /**
  * containerd's config: the systemd cgroup driver, the pinned pause image and a folder for registry mirrors. It reads the usage of containers
- * every 10 s, as the kubelet's cAdvisor does. By default containerd 2.3 does so every second, for figures that only crictl shows; with the
- * lab's 64 containers that took a fifth of a processor.
+ * every 10 s, as the kubelet's cAdvisor does. By default containerd 2.3 does so every second, for figures that only crictl shows; with
+ * 64 containers that costs a fifth of a CPU.
  *
  * @see https://github.com/containerd/containerd/blob/v2.3.4/internal/cri/config/config.go StatsCollectPeriod
  */

@@ -29,14 +29,16 @@ export const clusterSchema = z
       .optional()
       .meta(
         about(
-          "Where etcd runs: on the masters, or on hosts of its own.",
+          "Where etcd runs: on the control plane nodes (stacked), or on dedicated hosts (external).",
           byProfile((profile) => PROFILES[profile].topologies[0]),
         ),
       ),
     architecture: z.enum(["amd64", "arm64"]).default("amd64").meta(about("CPU architecture of all hosts.")),
     kubernetesVersion: text()
       .default(DEFAULT_KUBERNETES_VERSION)
-      .meta(about("Exact version, without a leading v.")),
+      .meta(
+        about("Exact version, without a leading v. Without this key a running cluster keeps its version."),
+      ),
     endpoint: endpointSchema,
     loadBalancer: loadBalancerSchema,
     network: networkSchema,

@@ -33,7 +33,10 @@ export function addRestore(program: Command): void {
       "name of a snapshot, file on this machine, or member whose own data is used; default: the newest data",
     )
     .option("-y, --yes", "don't ask before the API stops")
-    .option("--without <hosts>", "continue without these masters and hosts of etcd, for example e3,m2")
+    .option(
+      "--without <hosts>",
+      "continue without these control plane nodes and etcd hosts, for example e3,m2",
+    )
     .option("--dry-run", "check the snapshot and print what would be lost; change nothing")
     .addHelpText(
       "after",
@@ -156,9 +159,10 @@ function lock(member: Remote): Promise<void> {
   });
 }
 
-/** A line of a PEM certificate that identifies it: the last full line, which is part of the signature. */
+/** The last full line of the first certificate in a PEM file, as `ca_line` prints it. It identifies the cluster of a snapshot that has no id. */
 function lineOf(certificate: string): string {
-  const line = certificate.split("\n").findLast((text) => text.length === 64);
+  const [first = ""] = certificate.split("-----END");
+  const line = first.split(/\r?\n/).findLast((text) => text.length === 64);
   if (line === undefined) throw new Error("the CA in the kubeconfig is not a PEM certificate");
   return line;
 }

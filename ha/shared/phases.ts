@@ -1,4 +1,5 @@
 import type { Readable, Writable } from "node:stream";
+import { AdvisedError } from "../../components/host/advisedError";
 import { shellQuote } from "../../components/host/quote";
 import { RemoteError, type Remote, type RunOptions } from "../../components/host/remote";
 
@@ -10,7 +11,7 @@ const REASON_PRINTED = 70;
  * balancer.
  */
 export const PHASES = {
-  master: ["api_stop", "api_start", "api_restart", "dns", "renew", "drain", "uncordon"],
+  master: ["api_stop", "api_start", "api_restart", "bootstrap", "dns", "renew", "drain", "uncordon"],
   masterOrBalancer: ["reboot"],
   nodeOrBalancer: ["ready"],
   member: [
@@ -50,7 +51,7 @@ export async function runCommand(remote: Remote, command: string, options: RunOp
     return await remote.run(command, options);
   } catch (error) {
     if (error instanceof RemoteError && error.code === REASON_PRINTED)
-      throw new Error(error.stderr, { cause: error });
+      throw new AdvisedError(error.stderr, { cause: error });
     throw error;
   }
 }

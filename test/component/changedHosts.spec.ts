@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { builtWith } from "../../components/spec/changes";
+import { builtWith } from "../../components/spec/record/builtWith";
 import { parseCluster } from "../../components/spec/parse";
 import { exampleHostKey } from "../unit/spec/exampleKeys";
 import type { Run } from "./support/engine";
@@ -47,6 +47,7 @@ describe("adding a worker", () => {
         changed: [
           name,
           `${name}-removal-edit`,
+          `${name}-cni-master-network`,
           `${name}-removal-master-remove`,
           `${name}-checks-master-check`,
         ],
@@ -69,6 +70,7 @@ describe("adding a worker", () => {
     assert.deepEqual(changed, [
       "medium",
       "medium-removal-edit",
+      "medium-cni-master-network",
       "medium-removal-master-remove",
       "medium-checks-master-check",
     ]);
@@ -89,7 +91,7 @@ describe("exchanging a host", () => {
   };
 
   it("runs nothing on other masters and on hosts of etcd, if it is a master", async () => {
-    assert.deepEqual([...new Set(await changedBy("master"))], ["lb"]);
+    assert.deepEqual([...new Set(await changedBy("control-plane"))], ["lb"]);
   });
 
   it("runs nothing on other hosts of etcd, if it is one of these", async () => {
@@ -100,7 +102,7 @@ describe("exchanging a host", () => {
 describe("a new master at the top of the list, in the place of a dead one", () => {
   it("leaves the removal of hosts and the checks to a master that is built", async () => {
     const config = written("large", ({ hosts }) => {
-      const dead = hosts.find((host) => host["role"] === "master");
+      const dead = hosts.find((host) => host["role"] === "control-plane");
       assert(dead);
       hosts.unshift({ ...dead, name: "new-master", ssh: { hostKey: exampleHostKey("new-master") } });
       dead["lost"] = true;
@@ -114,7 +116,7 @@ describe("a new master at the top of the list, in the place of a dead one", () =
 /** Builds a cluster of another config with the private key of the example, which is the config of the run before. */
 function buildLike(stack: StackName, config: Written): Promise<Run> {
   const before = builtWith(example(stack));
-  return build(parseCluster(config, { builtWith: { origins: before["origins"] ?? "" } }), {
+  return build(parseCluster(config, { builtWith: before }), {
     privateKey: PRIVATE_KEY,
   });
 }

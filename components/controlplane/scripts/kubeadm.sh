@@ -50,10 +50,13 @@ no_other_cluster() {
     "the masters were reinstalled before their first build ended" "to begin with an empty cluster: pulumi destroy, then pulumi up"
 }
 
-# etcd_is_ours: true if the data in external etcd is of a cluster with this CA, which is in the ConfigMap kube-root-ca.crt of each namespace.
+# etcd_is_ours: true if the data in external etcd is this cluster's.
 etcd_is_ours() {
-  local name=/registry/configmaps/kube-system/kube-root-ca.crt
-  etcd_range "{\"key\":\"$(printf %s "$name" | base64 -w0)\"}" value | base64 -d | grep -aqF -e "$(sed -n 3p "$PKI/ca.crt")"
+  local name objects=$LOG_DIR/identity
+  for name in ha-kubernetes kube-root-ca.crt; do
+    etcd_range "{\"key\":\"$(printf %s "/registry/configmaps/kube-system/$name" | base64 -w0)\"}" value | base64 -d
+  done >"$objects"
+  data_is_ours "$objects" "$(ca_line "$PKI/ca.crt")"
 }
 
 # etcd_range REQUEST FIELD: sends a range request to external etcd and prints one field of the answer.
@@ -78,13 +81,13 @@ master_init() {
 # name was removed. A new cluster may refuse the request, and does not need it.
 admit_when_ready() {
   retry 240 2 master_answers || return 0
-  own_kubectl -n ha-kubernetes delete lease "removed-${param[host]}" --ignore-not-found || true
+  node_admit own_kubectl || true
 }
 
-# cluster_objects: the joiner's rights, and the changes of kubeadm's CoreDNS. To validate them, kubectl would read the schema of all objects, which
-# takes a new API server seconds to make.
+# cluster_objects: the joiner's rights, the cluster's id, and the changes of kubeadm's CoreDNS.
 cluster_objects() {
-  embedded bootstrap.yaml | own_kubectl apply --validate=false -f -
+  bootstrap_objects
+  own_kubectl -n kube-system patch configmap ha-kubernetes --patch "{\"data\": {\"id\": \"$(cluster_mark)\"}}"
   own_kubectl -n kube-system patch deployment coredns --patch "$(embedded coredns.yaml)"
 }
 
@@ -142,7 +145,7 @@ static_pods_announced() {
 
 kubeadm_join() {
   local waker code=0
-  node_admit || return 1
+  node_admit node_kubectl || return 1
   [ -n "$ETCD_ENDPOINTS" ] || stacked_make_room || return 1
   # wake_kubelet must not inherit the ssh session and the lock, which have to end with this script.
   wake_kubelet 3>&- 4>&- 9>&- &

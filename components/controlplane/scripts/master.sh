@@ -24,7 +24,10 @@ phase_apply() {
   fetch_manifest
   # First, as the cluster's keys may have changed since this master was removed.
   node_rejoin
-  ! node_is_built || same_keys
+  if node_is_built; then
+    same_keys
+    keep_key_name
+  fi
   write_secrets
   step "files" master_files
   step "firewall" host_firewall
@@ -52,6 +55,7 @@ master_build() {
   if cluster_found; then
     : | put_file "$STATE_DIR/kubeadm-started" 0644
     [ "${param[joins]}" != true ] || step "etcd's members" retry 60 2 note_etcd_servers
+    step "namespace" retry 60 2 own_namespace
     step "join" master_join
     return
   fi
@@ -70,6 +74,7 @@ master_update() {
   if node_changed || api_changed || certificates_due; then
     # A master whose API server does not answer needs no turn: its restart disturbs no client, and may repair it.
     if retry 30 1 master_answers; then
+      step "namespace" retry 60 2 own_namespace
       step "turn" lease_take restart-master 1
       step "other masters" retry 300 2 others_answer || die \
         "this master has to restart, and no other API server is ready to serve meanwhile" "the other masters are down" \
@@ -81,6 +86,12 @@ master_update() {
   lease_end 0
   step "cluster objects" cluster_objects
   step "etcd's members" retry 60 2 note_etcd_servers
+}
+
+# own_namespace: gives a cluster of format 1 the package's namespace, with its objects, which joins and turns need.
+own_namespace() {
+  [ -n "$(kubectl --kubeconfig "$ADMIN" get namespace ha-kubernetes --ignore-not-found -o name)" ] ||
+    embedded bootstrap.yaml | kubectl --kubeconfig "$ADMIN" apply --validate=false -f -
 }
 
 # others_answer: true if another master's API server is ready, and was so for 2 s, or if there is no other master. It reads their addresses from
@@ -109,16 +120,6 @@ node_kubectl() {
 # between the load balancers.
 own_kubectl() {
   kubectl --kubeconfig "$ADMIN" --server "https://${param[address]}:6443" "$@"
-}
-
-# same_keys: ends with an error if the stack has other keys than this master: the API server could not read the cluster's Secrets, and would
-# refuse all tokens. Of the keys that encrypt Secrets it compares the first one, with which new Secrets are written.
-same_keys() {
-  local key
-  for key in "$(cat "$PKI/sa.key")" "$(sed -n '/ secret: /{s/.* secret: //p;q}' /etc/kubernetes/ha/encryption.yaml)"; do
-    [[ $secrets == *"$key"* ]] || die "the stack has other keys than this master" \
-      "the state of the stack that built this cluster is lost, and this stack is new" "ha adopt, then pulumi up again"
-  done
 }
 
 phase_wipe() {

@@ -26,7 +26,7 @@ stacked_snapshot() {
     return
     ;;
   esac
-  snapshot_fits "$snapshot" "$(sed -n 3p "$PKI/ca.crt")"
+  snapshot_fits "$snapshot" "$(ca_line "$PKI/ca.crt")"
 }
 
 # stacked_begin: makes the first member's data, before kubeadm starts it with "initial-cluster-state: existing". With that setting a member that
@@ -49,6 +49,16 @@ stacked_begin() {
   retry 60 0.1 curl -fsS --max-time 1 "$client/health"
   kill "$server"
   wait "$server" || true
+}
+
+# stacked_never_begin: gives the first member of a cluster of format 1 the setting of stacked_begin. That restarts the member, so it is left
+# for a later change of the API server unless the others have a quorum without it.
+stacked_never_begin() {
+  local id
+  ! grep -q -e --initial-cluster-state= "$ETCD_MANIFEST" && cluster_answers_at "${param[address]}" || return 0
+  id=$(awk -v address="${param[address]}" '$3 == address { print $1 }' <<<"$members")
+  quorum_without "$id" "$members" || return 0
+  sed -E 's|^( *- --initial-cluster)=.*|&\n\1-state=existing|' "$ETCD_MANIFEST" | put_file "$ETCD_MANIFEST" 0600
 }
 
 # stacked_make_room: removes an older member of this master from etcd, such as that of a killed join, and dead ones of masters that have left the
