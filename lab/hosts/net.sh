@@ -34,16 +34,15 @@ up() {
 
 # Prints the processes in the namespace, except this script and its callers.
 inside() {
-  local pid id family=" " self=$BASHPID
+  local pid id inode family=" " self=$BASHPID
   while ((self > 1)); do
     family+="$self "
     self="$(awk '/^PPid:/ { print $2 }' "/proc/$self/status")"
   done
   id="$(stat -Lc %i "/run/netns/$netns")"
-  for pid in /proc/[0-9]*; do
-    [[ $(stat -Lc %i "$pid/ns/net" 2>/dev/null) == "$id" ]] || continue
-    pid="${pid#/proc/}"
-    [[ $family == *" $pid "* ]] || printf '%s\n' "$pid"
+  # One stat for all processes, of which a machine with a lab has many hundreds. It fails for those that have just ended.
+  { stat -Lc '%i %n' /proc/[0-9]*/ns/net 2>/dev/null || true; } | while IFS=' /' read -r inode _ pid _; do
+    [[ $inode != "$id" || $family == *" $pid "* ]] || printf '%s\n' "$pid"
   done
 }
 

@@ -17,5 +17,5 @@ export async function destroyAndCheck(): Promise<void> {
   ]);
   const left = (await state()).resources.filter(({ type }) => type !== "pulumi:pulumi:Stack");
   assert.equal(left.length, 0, await readFile(join(lab.dir, "destroy.log"), "utf8"));
-  for (const { name } of await running(lab)) await assertWiped(name);
+  await Promise.all((await running(lab)).map(({ name }) => assertWiped(name)));
 }
