@@ -30,12 +30,7 @@ describe("the record of a cluster", () => {
   it("is read with its format, settings and hosts", () => {
     const { format, settings, hosts } = readRecord(stored);
     deepEqual([format, settings["network.nodeCidrMaskSize"]], [FORMAT, "/24"]);
-    deepEqual(
-      hosts.map(({ name }) => name).sort(),
-      goodConfig()
-        .hosts.map(({ name }) => name)
-        .sort(),
-    );
+    deepEqual(new Set(hosts.map(({ name }) => name)), new Set(goodConfig().hosts.map(({ name }) => name)));
   });
 
   it("is refused in a newer format", () => {

@@ -31,7 +31,10 @@ const inPod = (command: string) =>
 const uids = () =>
   kubectl(
     ...["get", "nodes,namespaces,deployments,daemonsets,storageclasses,persistentvolumeclaims", "-A"],
-    ...["-o", 'jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.uid}{"\\n"}{end}'],
+    ...[
+      "-o",
+      'jsonpath={range .items[*]}{.kind} {.metadata.namespace} {.metadata.name} {.metadata.uid}{"\\n"}{end}',
+    ],
   ).then((text) => text.split("\n").filter((line) => !line.includes("ha-kubernetes")));
 
 /** Format 1 has other resources in each topology. Format 2 differs from today in both alike. */
