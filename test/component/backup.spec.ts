@@ -58,7 +58,7 @@ describe("backup of workloads", () => {
     ] as const)
       assert.ok((await waits(kind, name)).includes("dev-backup-crds"), kind);
     const job = await waits("Job", "velero-crds-1-18-3");
-    for (const needed of ["dev-backup-velero", "dev-worker-worker-3-apply"])
+    for (const needed of ["dev-backup-velero", "dev-cni-master-network"])
       assert.ok(job.includes(needed), needed);
     // Without this Secret Velero makes one with a public password.
     assert.ok((await waits("Deployment", "velero")).includes("dev-backup-repository"));

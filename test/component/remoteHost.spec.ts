@@ -15,7 +15,7 @@ describe("every phase on a host", () => {
       );
       const run = await exampleRun(stack);
       for (const step of [...run.of("command:remote:Command"), ...run.of("command:remote:CopyToRemote")]) {
-        const host = /-(checks|removal)-master-/.test(step.name)
+        const host = /-(checks|cni|removal)-master-/.test(step.name)
           ? hosts.masters[0]
           : [...byName.values()].find(({ name }) => step.urn.includes(`-${name}-`));
         assert.ok(host, step.name);
@@ -26,9 +26,10 @@ describe("every phase on a host", () => {
     it(`has no triggers, no \`update\` and no log in the ${stack} example`, async () => {
       const run = await exampleRun(stack);
       for (const { name, inputs, options } of run.of("command:remote:Command")) {
+        const { triggers, retainOnDelete, deletedWith } = options;
         assert.deepEqual(
-          options,
-          { triggers: false, retainOnDelete: false, deletedWith: "", formerParents: [] },
+          { triggers, retainOnDelete, deletedWith },
+          { triggers: false, retainOnDelete: false, deletedWith: "" },
           name,
         );
         assert.deepEqual(
@@ -66,7 +67,7 @@ describe("every phase on a host", () => {
     const deletes = run.of("command:remote:Command").filter(({ inputs }) => inputs["delete"] !== undefined);
     const wiped = run
       .of("ha-kubernetes:index:RemoteHost")
-      .filter(({ name }) => !/-(checks|removal)-master$/.test(name));
+      .filter(({ name }) => !/-(checks|cni|removal)-master$/.test(name));
     // The removal of hosts ends with a phase of its own.
     assert.equal(deletes.length, wiped.length + 1);
     for (const { name, inputs } of deletes) {

@@ -25,12 +25,12 @@ function counts(run: Run): Record<keyof typeof TYPES, number> {
 
 /** Certificates: two for each member of external etcd and two for its clients; the joiner's, the administrator's and metrics-server's. */
 const EXPECTED: Partial<Record<StackName, Record<keyof typeof TYPES, number>>> = {
-  // 11 hosts with two phases each, and the checks.
+  // 11 hosts with two phases each, the removal of hosts, the wait for the pod network, and the checks.
   small: {
-    hosts: 13,
-    scripts: 6,
-    copies: 13,
-    commands: 24,
+    hosts: 14,
+    scripts: 7,
+    copies: 14,
+    commands: 25,
     keys: 16,
     authorities: 4,
     requests: 11,
@@ -39,10 +39,10 @@ const EXPECTED: Partial<Record<StackName, Record<keyof typeof TYPES, number>>> =
     releases: 1,
   },
   medium: {
-    hosts: 19,
-    scripts: 6,
-    copies: 19,
-    commands: 36,
+    hosts: 20,
+    scripts: 7,
+    copies: 20,
+    commands: 37,
     keys: 10,
     authorities: 4,
     requests: 5,
@@ -51,10 +51,10 @@ const EXPECTED: Partial<Record<StackName, Record<keyof typeof TYPES, number>>> =
     releases: 1,
   },
   large: {
-    hosts: 62,
-    scripts: 6,
-    copies: 62,
-    commands: 122,
+    hosts: 63,
+    scripts: 7,
+    copies: 63,
+    commands: 123,
     keys: 20,
     authorities: 4,
     requests: 15,
@@ -106,7 +106,7 @@ describe("resources of a cluster", () => {
     const { hosts, scripts, commands, passwords } = counts(run);
     assert.deepEqual(
       { hosts, scripts, commands, passwords },
-      { hosts: 11, scripts: 5, commands: 20, passwords: 2 },
+      { hosts: 12, scripts: 6, commands: 21, passwords: 2 },
     );
     assert.deepEqual(
       run

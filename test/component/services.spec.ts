@@ -87,10 +87,11 @@ describe("services", () => {
         (asked) => asked.name === name && "template" in Object(asked.inputs["spec"]),
       );
       assert.ok(workload, name);
-      const waits = run.waitsFor(workload);
-      for (const worker of ["worker-1", "worker-2", "worker-3"])
-        assert.ok(waits.includes(`dev-worker-${worker}-apply`), `${name} ${worker}`);
+      assert.ok(run.waitsFor(workload).includes("dev-cni-master-network"), name);
     }
+    const waits = run.waitsFor(run.named("dev-cni-master-network"));
+    for (const worker of ["worker-1", "worker-2", "worker-3"])
+      assert.ok(waits.includes(`dev-worker-${worker}-apply`), worker);
   });
 
   it("have memory for the profile's number of nodes", async () => {

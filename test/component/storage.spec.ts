@@ -129,7 +129,7 @@ describe("storage", () => {
       assert.equal(inputs["namespace"], namespace);
       assert.equal(inputs["skipAwait"], true);
       assert.match(String(inputs["description"]), /^sha256:[0-9a-f]{64}$/);
-      assert.ok(run.waitsFor(release).includes("dev-worker-worker-1-apply"));
+      assert.ok(run.waitsFor(release).includes("dev-cni-master-network"));
       assert.equal(release.options.deletedWith, run.named("dev-api").urn);
     }
     const prometheus = run.named("dev-monitoring-prometheus", "kubernetes:apps/v1:StatefulSet");

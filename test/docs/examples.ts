@@ -32,7 +32,7 @@ pulumi.runtime.setAllConfig(JSON.parse(process.env.CONFIG));
       return { id: name + "-id", state: { ...inputs, ...made, outputs: {} } };
     },
     call: ({ inputs }) => inputs,
-  }, process.env.PROJECT, "test", false);
+  }, process.env.PROJECT, "test", false, "organization");
   const program = require("./index.ts");
   const exported = typeof program === "function" ? Object.fromEntries(Object.keys(await program()).map((name) => [name, true])) : program;
   await pulumi.runtime.disconnect();

@@ -54,10 +54,10 @@ stacked_begin() {
 # stacked_never_begin: gives the first member of a cluster of format 1 the setting of stacked_begin. That restarts the member, so it is left
 # for a later change of the API server unless the others have a quorum without it.
 stacked_never_begin() {
-  local id
-  ! grep -q -e --initial-cluster-state= "$ETCD_MANIFEST" && cluster_answers_at "${param[address]}" || return 0
-  id=$(awk -v address="${param[address]}" '$3 == address { print $1 }' <<<"$members")
-  quorum_without "$id" "$members" || return 0
+  local id all
+  ! grep -q -e --initial-cluster-state= "$ETCD_MANIFEST" && all=$(member_list "${param[address]}") || return 0
+  id=$(awk -v address="${param[address]}" '$3 == address { print $1 }' <<<"$all")
+  quorum_without "$id" "$all" || return 0
   sed -E 's|^( *- --initial-cluster)=.*|&\n\1-state=existing|' "$ETCD_MANIFEST" | put_file "$ETCD_MANIFEST" 0600
 }
 

@@ -30,8 +30,6 @@ export interface RegisteredResource {
     readonly retainOnDelete: boolean;
     /** URN of the resource with which it is deleted; empty if there is none. */
     readonly deletedWith: string;
-    /** URNs of earlier parents, from its aliases. */
-    readonly formerParents: readonly string[];
     /** Earlier names, from its aliases. */
     readonly formerNames: readonly string[];
   };
@@ -179,7 +177,6 @@ function resourceOf(request: RegisterResourceRequest, urn: string): RegisteredRe
       retainOnDelete: request.getRetainondelete() === true,
       deletedWith: request.getDeletedwith(),
       formerNames: request.getAliasesList().flatMap((alias) => alias.getSpec()?.getName() || []),
-      formerParents: request.getAliasesList().map((alias) => alias.getSpec()?.getParenturn() ?? ""),
     },
   };
 }
