@@ -25,7 +25,7 @@ describe("kubeadm's certificates on a master", () => {
         phase: `
           for name in node_changed api_changed; do eval "$name() { false; }"; done
           for name in node_is_built node_stage master_answers others_answer await_api_server lease_take lease_end \\
-            cluster_objects note_etcd_servers fetch_artifact restore_packages host_firewall_packages host_backup_packages; do eval "$name() { :; }"; done
+            own_namespace cluster_objects note_etcd_servers fetch_artifact restore_packages host_firewall_packages host_backup_packages; do eval "$name() { :; }"; done
           node_restart() { "$1"; }
           end_static_pods() { echo "end $*" >>/var/restarts; }
           phase_api_start() { echo start >>/var/restarts; \${killed:-:}; }

@@ -86,7 +86,7 @@ describe("the policy against removed nodes, with a real API server", () => {
     cluster.host.run({
       phase: `admin() { ${cluster.api.kubectl("admin")} "$@"; }
         own_kubectl() { admin "$@" || return; ${afterEachCall || ":"}; }
-        phase_bootstrap`,
+        bootstrap_objects`,
       shell: ["controlplane/scripts/removed-nodes.sh"],
       files: { "bootstrap.yaml": BOOTSTRAP_OBJECTS },
     });
