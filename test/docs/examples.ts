@@ -28,7 +28,7 @@ pulumi.runtime.setAllConfig(JSON.parse(process.env.CONFIG));
   await pulumi.runtime.setMocks({
     newResource: ({ type, name, inputs, provider }) => {
       asked.push({ type, name, inputs, provider });
-      const made = type.startsWith("random:") ? { result: name } : type.startsWith("tls:") ? { certPem: name + " cert", privateKeyPem: name + " key", publicKeyPem: name + " pub", certRequestPem: name } : {};
+      const made = type.startsWith("random:") ? { result: name } : type.startsWith("tls:") ? { certPem: name + " cert", privateKeyPem: name + " key", publicKeyPem: name + " pub", certRequestPem: name, validityEndTime: "2029-12-20T00:00:00Z" } : {};
       return { id: name + "-id", state: { ...inputs, ...made, outputs: {} } };
     },
     call: ({ inputs }) => inputs,
