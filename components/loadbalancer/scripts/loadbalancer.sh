@@ -55,8 +55,10 @@ phase_wipe() {
   systemctl disable --quiet --now keepalived.service 2>/dev/null || true
   if ! retry 5 0.3 lb_not_needed; then
     systemctl enable --quiet --now keepalived.service
-    die "this host was not wiped, as no other load balancer takes the API's address $LB_VIP" \
+    # `pulumi destroy` wipes the API servers at the same time, which takes longer on busy hosts. Meanwhile this host serves again.
+    retry 60 1 lb_api_is_gone || die "this host was not wiped, as no other load balancer takes the API's address $LB_VIP" \
       "the other one is down" "repair it, or write 'lost: true' into its lines and add another one; then pulumi up again"
+    systemctl disable --quiet --now keepalived.service
   fi
   systemctl disable --quiet --now haproxy.service 2>/dev/null || true
   rm -rf "$LB_RUN"
@@ -115,7 +117,11 @@ lb_handed_over() {
 
 # lb_not_needed: true if another host accepts connections at the VIP, or if no API server lives, as in `pulumi destroy`.
 lb_not_needed() {
-  timeout 1 bash -c "exec 3<>/dev/tcp/$LB_VIP/$LB_PORT" 2>/dev/null || ! "$LB_LIVE" 2>/dev/null
+  timeout 1 bash -c "exec 3<>/dev/tcp/$LB_VIP/$LB_PORT" 2>/dev/null || lb_api_is_gone
+}
+
+lb_api_is_gone() {
+  ! "$LB_LIVE" 2>/dev/null
 }
 
 # lb_unicast PEERS: prints the lines of Keepalived's config that name the peers; none without peers.
