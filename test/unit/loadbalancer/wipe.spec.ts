@@ -12,9 +12,11 @@ describe("wipe of a load balancer", () => {
     host.write(CONFIG, "  priority 100\n");
   });
 
-  /** @param live whether HAProxy sees a live API server @param other whether another host answers at the VIP */
-  const wipe = (live: boolean, other: boolean) => {
-    host.write("/var/live", `#!/bin/sh\nexit ${live ? 0 : 1}\n`, 0o755);
+  /** @param live whether HAProxy sees a live API server, or at which check it no longer does @param other whether another host answers at the VIP */
+  const wipe = (live: boolean | number, other: boolean) => {
+    const answer =
+      typeof live === "number" ? `echo >>/var/checks; [ $(wc -l </var/checks) -lt ${live} ]` : String(live);
+    host.write("/var/live", `#!/bin/sh\n${answer}\n`, 0o755);
     host.fake("timeout", `exit ${other ? 0 : 1}`);
     return host.run({
       phase: `
@@ -43,6 +45,16 @@ describe("wipe of a load balancer", () => {
     assert.equal(host.calls("systemctl")[0], "reload keepalived.service");
     assert.deepEqual(stopped(), ["disable --quiet --now keepalived.service"]);
     assert.equal(host.calls("systemctl").at(-1), "enable --quiet --now keepalived.service");
+  });
+
+  it("serves again while the API servers of a `pulumi destroy` take long to end, and ends its services then", async () => {
+    const { status, stderr } = await wipe(2, false);
+    assert.equal(status, 0, stderr);
+    assert.deepEqual(host.calls("systemctl").slice(-3), [
+      "enable --quiet --now keepalived.service",
+      "disable --quiet --now keepalived.service",
+      "disable --quiet --now haproxy.service",
+    ]);
   });
 
   for (const [title, live, other] of [
