@@ -4,7 +4,7 @@ import { backupBucketSchema, withoutTls } from "./s3";
 import type { ClusterConfig } from "./schema";
 import { about, days, hostKey, port, secretName, text, type DeepReadonly } from "./schemaHelpers";
 import { checkAddressOrName } from "./validators/addresses";
-import { checkUser } from "./validators/names";
+import { checkStoreUser } from "./validators/names";
 import { checkShare } from "./validators/storage";
 
 /** Section `etcd.backup`: how often snapshots are taken, how long and where they are kept. */
@@ -39,7 +39,7 @@ export const etcdBackupSchema = z
       .strictObject({
         address: text(checkAddressOrName).meta(about("Address or name of a host that offers SFTP.")),
         port: port().default(22).meta(about("Its ssh port.")),
-        user: text(checkUser).meta(about("User on it.")),
+        user: text(checkStoreUser).meta(about("User on it.")),
         hostKey: hostKey().meta(about("Its public host key, as `hosts[].ssh.hostKey`.")),
         folder: text(checkShare).meta(about("Directory on that host; never share one between clusters.")),
         privateKeySecret: secretName("etcdBackupKey").meta(

@@ -118,6 +118,7 @@ function addressesInUse({ endpoint, ssh, hosts }: ClusterConfig): [owner: string
     ["the jump host", () => ssh.jump?.address],
     ...hosts.flatMap((host, i): [string, () => string | undefined][] => [
       [`${nameOf(hosts, i)}'s address`, () => host.address],
+      [`${nameOf(hosts, i)}'s ssh address`, () => host.ssh.address],
       [`${nameOf(hosts, i)}'s jump host`, () => host.ssh.jump?.address],
     ]),
   ];

@@ -4,15 +4,17 @@ import { error, type Rule, type RuleProblem } from "../rules";
 import type { ClusterConfig } from "../schema";
 import { about, hostKey, port, requiredGroup, text, type DeepReadonly } from "../schemaHelpers";
 import { jumpSchema, type SshConfig } from "../ssh";
-import { checkIpv4 } from "../validators/addresses";
-import { checkLabel, checkLabelValue, checkUser } from "../validators/names";
+import { checkAddressOrName, checkIpv4 } from "../validators/addresses";
+import { checkLabelValue, checkNodeName, checkUser } from "../validators/names";
 import { capacity } from "./capacity";
 import { counts } from "./counts";
 import { placement } from "./placement";
 
 const hostSchema = z.strictObject({
-  name: text(checkLabel).meta(
-    about("Name of the node. Resources and certificates carry it, so another name is another host."),
+  name: text(checkNodeName).meta(
+    about(
+      "Name of the node, with or without dots, at most 63 characters. Resources and certificates carry it, so another name is another host.",
+    ),
   ),
   address: text(checkIpv4).meta(about("IPv4 address by which the other hosts reach it.")),
   role: z
@@ -40,6 +42,9 @@ const hostSchema = z.strictObject({
       ),
     ),
   ssh: requiredGroup({
+    address: text(checkAddressOrName)
+      .optional()
+      .meta(about("IPv4 address or DNS name for ssh, such as that of a management network.", "`address`")),
     hostKey: hostKey().meta(
       about("Public host key, `TYPE BASE64` (ssh-ed25519 or ecdsa-sha2-nistp256/384/521); always checked."),
     ),
@@ -70,7 +75,7 @@ export function hostSpec(
     ...host,
     ...(lost === true && { lost }),
     ssh: {
-      address: host.address,
+      address: ssh.address ?? host.address,
       port: ssh.port ?? common.port,
       user: ssh.user ?? common.user,
       hostKey: ssh.hostKey,

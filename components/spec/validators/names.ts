@@ -5,7 +5,7 @@ const LABEL_LIMIT = 63;
 
 const LABEL = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/;
 
-/** Validates a name of a cluster or host (RFC 1123 label). */
+/** Validates a name of a cluster or namespace (RFC 1123 label). */
 export function checkLabel(text: string): ValueError | undefined {
   return text.length <= LABEL_LIMIT && LABEL.test(text)
     ? undefined
@@ -16,12 +16,45 @@ export function checkLabel(text: string): ValueError | undefined {
 }
 
 function cureLabel(text: string): string {
-  const better = text
+  const better = nearestLabel(text);
+  return LABEL.test(better) ? `write ${better}` : "choose a name such as worker-1";
+}
+
+function nearestLabel(text: string): string {
+  return text
     .toLowerCase()
     .replace(/[^a-z0-9]+/g, "-")
     .slice(0, LABEL_LIMIT)
     .replace(/^-+|-+$/g, "");
-  return LABEL.test(better) ? `write ${better}` : "choose a name such as worker-1";
+}
+
+/**
+ * Validates a node's name: labels with dots between them (RFC 1123 subdomain). Kubernetes allows 253 characters, but the kubelet also puts the
+ * name into the label `kubernetes.io/hostname`, whose value has at most 63.
+ */
+export function checkNodeName(text: string): ValueError | undefined {
+  const labels = text.split(".");
+  const [first = ""] = labels;
+  if (labels.length === 1) return checkLabel(text);
+  if (/^[\d.]+$/.test(text))
+    return { message: "is an address where a name is needed", cure: "choose a name such as worker-1" };
+  // approver.sh gives no node a certificate for such a name.
+  if (first === "kubernetes")
+    return {
+      message: "begins like the names in the API servers' certificates, which no node may have",
+      cure: `choose a name such as ${["node-1", ...labels.slice(1)].join(".")}`,
+    };
+  if (text.length > LABEL_LIMIT)
+    return {
+      message: `has ${text.length} characters, and the node's label kubernetes.io/hostname holds at most ${LABEL_LIMIT}`,
+      cure: `${cureLabel(first)}; the whole name may stand in ssh.address`,
+    };
+  if (labels.every((label) => LABEL.test(label))) return undefined;
+  const better = labels.map(nearestLabel).filter((label) => label !== "");
+  return {
+    message: "is not a name of lower-case letters, digits, hyphens and dots (RFC 1123 subdomain)",
+    cure: better.length > 0 ? `write ${better.join(".")}` : "choose a name such as worker-1",
+  };
 }
 
 const LABEL_VALUE = /^[A-Za-z0-9]([-._A-Za-z0-9]*[A-Za-z0-9])?$/;
@@ -36,11 +69,30 @@ export function checkLabelValue(text: string): ValueError | undefined {
       };
 }
 
-/** Validates the name of a user on a host (useradd's rule, at most 32). */
+/**
+ * Validates a login. sshd takes every name that the host knows, such as john.doe, john@corp.example or CORP\john of a directory, but cuts it at
+ * a colon. The ssh client reads a leading hyphen as an option.
+ */
 export function checkUser(text: string): ValueError | undefined {
-  return /^[a-z_][-a-z0-9_]{0,31}$/.test(text)
+  if (text.includes(":"))
+    return {
+      hidden: true,
+      message: "has a colon, which no user name has",
+      cure: "write only the user's name; the login is by key, and the port has a key of its own",
+    };
+  return /^(?!-)\P{Cc}+$/u.test(text)
     ? undefined
     : { message: "is not a user name", cure: "write root, or a user who may sudo without a password" };
+}
+
+/** Validates a login that becomes part of a restic repository's address and of its ssh command, which have no common way to quote. */
+export function checkStoreUser(text: string): ValueError | undefined {
+  return /^\w[-\w.]*(@[-\w.]+)?$/.test(text)
+    ? undefined
+    : {
+        message: "is not a user name of letters, digits, - _ . and at most one @",
+        cure: "write it like backup or backup@corp.example",
+      };
 }
 
 /** Validates the name of a secret config key, such as `example`. */
