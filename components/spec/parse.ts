@@ -14,8 +14,10 @@ import { monitoringRules, monitoringSpec } from "./monitoring";
 import { networkRules, networkSpec } from "./network";
 import { caFingerprints, type OwnCas } from "./ownCas";
 import { ConfigError } from "./problems";
+import { proxyRule } from "./proxy";
 import { readRecord, type BuiltWith } from "./record/builtWith";
 import type { ClusterRecord } from "./record/record";
+import { registriesRule } from "./registries";
 import { applyRules, hostsOf, topologyOf, type Rule } from "./rules";
 import { samplesRules, samplesSpec } from "./samples";
 import { clusterSchema, servicesSchema, type ClusterConfig, type ServicesConfig } from "./schema";
@@ -40,6 +42,8 @@ const CLUSTER_RULES: readonly Rule[] = [
   endpointRule,
   ...networkRules,
   ...artifactsRules,
+  proxyRule,
+  registriesRule,
   versionRule,
   ...etcdBackupRules,
   ...SERVICE_RULES,
@@ -122,6 +126,9 @@ function complete(
     architecture,
     versions: { ...versions, ...record?.versions },
     artifacts: artifactSource(config.artifacts),
+    ...(config.proxy && { proxy: config.proxy }),
+    ...(config.trustedCas && { trustedCas: config.trustedCas }),
+    ...(config.registries && { registries: config.registries }),
     endpoint,
     loadBalancer,
     network: networkSpec(config.network, profile),

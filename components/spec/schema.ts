@@ -10,10 +10,13 @@ import { logsSchema } from "./logs";
 import { monitoringSchema } from "./monitoring";
 import { networkSchema } from "./network";
 import { PROFILE_NAMES, PROFILES, TOPOLOGIES } from "./profiles";
+import { proxySchema } from "./proxy";
+import { registriesSchema } from "./registries";
 import { samplesSchema } from "./samples";
 import { about, byProfile, text } from "./schemaHelpers";
 import { sshSchema } from "./ssh";
 import { storageSchema } from "./storage";
+import { trustedCasSchema } from "./trustedCas";
 import { checkLabel, checkPreflight } from "./validators/names";
 import { DEFAULT_KUBERNETES_VERSION } from "./versions";
 
@@ -45,6 +48,9 @@ export const clusterSchema = z
     etcd: etcdSchema,
     controlPlane: controlPlaneSchema,
     artifacts: artifactsSchema,
+    proxy: proxySchema,
+    trustedCas: trustedCasSchema,
+    registries: registriesSchema,
     ssh: sshSchema,
     storage: storageSchema,
     monitoring: monitoringSchema,

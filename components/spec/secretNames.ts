@@ -2,12 +2,14 @@ import type { ClusterSpec, ReceiversSpec, ServicesSpec } from "./types";
 
 /** Names of the secret config keys that a cluster and its services need, each with the key of the config that names it. */
 export function secretNames(
-  cluster: Omit<ServicesSpec, "warnings"> & Partial<Pick<ClusterSpec, "etcd">>,
+  cluster: Omit<ServicesSpec, "warnings"> & Partial<Pick<ClusterSpec, "etcd" | "proxy" | "registries">>,
 ): Map<string, string> {
   const { etcd, storage, monitoring, logs, backup } = cluster;
   return new Map([
     // The checked cluster has the remote store in a group of its own, the config has not.
     ...secretsIn("etcd.backup", etcd?.backup?.store),
+    ...secretsIn("proxy", cluster.proxy),
+    ...secretsIn("registries", cluster.registries),
     ...secretsIn("storage", storage),
     ...secretsIn("monitoring", monitoring),
     ...secretsIn("logs", logs),

@@ -18,6 +18,8 @@ import type { MonitoringSpec } from "./monitoring";
 import type { NetworkSpec } from "./network";
 import type { Problem } from "./problems";
 import type { ProfileName, Topology } from "./profiles";
+import type { ProxySpec } from "./proxy";
+import type { RegistrySpec } from "./registries";
 import type { SamplesSpec } from "./samples";
 import type { ClusterConfig } from "./schema";
 import type { StorageSpec } from "./storage";
@@ -74,6 +76,12 @@ export interface ClusterSpec {
   readonly architecture: Architecture;
   readonly versions: Versions;
   readonly artifacts: ArtifactSource;
+  /** HTTP proxy for everything outside the cluster; absent: none. */
+  readonly proxy?: ProxySpec;
+  /** CAs that are trusted besides the public ones, each one certificate in PEM; absent: none. */
+  readonly trustedCas?: readonly string[];
+  /** Mirrors and logins of image registries, by their names in images; absent: none. */
+  readonly registries?: Readonly<Record<string, RegistrySpec>>;
   readonly endpoint: EndpointSpec;
   readonly loadBalancer: LoadBalancerSpec;
   readonly network: NetworkSpec;
