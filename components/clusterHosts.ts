@@ -20,6 +20,7 @@ export function clusterHosts(name: string, args: HaClusterArgs, options: pulumi.
     `${name}-lb`,
     {
       ...common,
+      secrets,
       clusterId: pki.clusterId,
       caCertPem: pki.clusterCa.trusted,
       changeAfter: Promise.resolve().then((): pulumi.Resource[] => controlPlane.ready),
@@ -47,6 +48,6 @@ export function clusterHosts(name: string, args: HaClusterArgs, options: pulumi.
     },
     options,
   );
-  const workers = new Workers(`${name}-worker`, { ...common, pki, joinAfter: controlPlane.api }, options);
+  const workers = new Workers(`${name}-worker`, { ...common, pki, secrets, joinAfter: controlPlane.api }, options);
   return { pki, etcd, loadBalancers, controlPlane, workers, removal };
 }

@@ -5,6 +5,8 @@ set -euo pipefail
 
 # shellcheck source-path=SCRIPTDIR source=../components/host/scripts/packages.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../components/host/scripts/packages.sh"
+# shellcheck source-path=SCRIPTDIR source=../components/host/scripts/outbound.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../components/host/scripts/outbound.sh"
 
 readonly POLICY=/usr/sbin/policy-rc.d
 LOG_DIR=$(mktemp -d)

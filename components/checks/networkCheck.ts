@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { LIBRARY, RemoteHost, RoleScript, shellFile } from "../host";
+import { DIRECT_SCRIPT } from "../host/directScript";
 import { fingerprint } from "../objects/fingerprint";
 import { oldestMaster } from "../spec/hosts/origins";
 import type { ClusterSpec } from "../spec/types";
@@ -29,7 +30,7 @@ export class NetworkCheck extends pulumi.ComponentResource {
     const { cluster, privateKey } = args;
     const host = oldestMaster(cluster);
     if (!host) throw new Error("a cluster without masters can't be checked");
-    const shell = [LIBRARY, join(__dirname, "scripts", "pod-network.sh")].map(shellFile);
+    const shell = [LIBRARY, DIRECT_SCRIPT, join(__dirname, "scripts", "pod-network.sh")].map(shellFile);
     const script = new RoleScript(
       `${name}-script`,
       { role: "network", variables: {}, shell },

@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { DIRECT_SCRIPT } from "../host/directScript";
 import { QUORUM_SCRIPT } from "../host/quorumScript";
 import { shellQuote } from "../host/quote";
 import { shellFile } from "../host/script";
@@ -8,6 +9,7 @@ const pathOf = (file: string) => join(__dirname, "scripts", file);
 
 /** Shell files of the checks in their order; they have phase `check` and need {@link CHECK_VARIABLES}. */
 export const CHECK_SCRIPTS: readonly string[] = [
+  DIRECT_SCRIPT,
   QUORUM_SCRIPT,
   ...["cluster.sh", "hosts.sh", "workload.sh", "network.sh", "checks.sh"].map(pathOf),
 ];

@@ -4,8 +4,10 @@ import * as random from "@pulumi/random";
 import { BACKUP_SCRIPT, backupFiles, backupParameters, backupSecrets, backupVariables } from "../etcd/backup";
 import { etcdEndpoints, IDENTITY_SCRIPT, MEMBER_SCRIPTS, STACKED_ETCDCTL_ENV } from "../etcd/config";
 import { firewallFiles, HostGroup, scriptOfRole, shellFile, type RemoteHost } from "../host";
+import { proxySecrets } from "../host/egress";
 import { nodeFiles } from "../node/files";
 import { nodeLabels } from "../node/labels";
+import { stageSecrets } from "../node/registries";
 import { NODE_SCRIPTS } from "../node/scripts";
 import type { NamedSecrets } from "../objects/secrets";
 import type { Pki } from "../pki/pki";
@@ -28,7 +30,7 @@ export interface ControlPlaneArgs {
    * Add a new key at the end, and move it to the front with the next `up`: masters take the list one after the other.
    */
   encryptionKeys?: pulumi.Input<readonly string[]>;
-  /** Values of the secret config keys that `etcd.backup` names, by key. */
+  /** Values of the secret config keys that `etcd.backup`, `proxy` and `registries` name, by key. */
   secrets?: NamedSecrets;
   /** Resources that kubeadm needs: external etcd and the load balancers. */
   after: pulumi.Resource[];
@@ -52,7 +54,9 @@ export class ControlPlane extends HostGroup {
     super("ha-kubernetes:index:ControlPlane", name, {}, opts);
     const { cluster, pki } = args;
     const keys = args.encryptionKeys ?? newEncryptionKey(`${name}-encryption`, this).apply((key) => [key]);
-    const secrets = { ...secretsOf(cluster, pki, keys), ...backupSecrets(cluster, "master", args.secrets) };
+    const secrets = { ...secretsOf(cluster, pki, keys), ...backupSecrets(cluster, "master", args.secrets),
+// So that another password runs `apply`, which restarts containerd.
+...proxySecrets(cluster, args.secrets) };
     const { masters } = cluster.hosts;
     // Changes when Pulumi renews its certificates, so that masters then renew those of kubeadm. Both topologies have this certificate.
     const certificates = { certificates_until: pki.apiserverEtcdClient.validUntil };
@@ -65,7 +69,7 @@ export class ControlPlane extends HostGroup {
       rollout: { order: cluster.topology === "stacked" ? "one by one" : "first alone" },
       after: args.after,
       formerNames: { stage: "prepare", apply: "kubeadm" },
-      stage: () => ({ parameters: { cluster: pki.clusterId, ...certificates } }),
+      stage: () => ({ parameters: { cluster: pki.clusterId, ...certificates }, secrets: stageSecrets(cluster, args.secrets) }),
       apply: (host) => ({
         parameters: {
           labels: nodeLabels(host),

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import { MEMBERS_SCRIPT } from "../etcd/config";
 import { LIBRARY, RemoteHost, RoleScript, shellFile, type Resources } from "../host";
+import { DIRECT_SCRIPT } from "../host/directScript";
 import { QUORUM_SCRIPT } from "../host/quorumScript";
 import { fingerprint } from "../objects/fingerprint";
 import { etcdHosts } from "../spec/hosts/etcdHosts";
@@ -37,6 +38,7 @@ export class HostRemoval extends pulumi.ComponentResource {
     const own = ["drain", "volumes", "leave-etcd", "remove-hosts"];
     const shell = [
       LIBRARY,
+      DIRECT_SCRIPT,
       QUORUM_SCRIPT,
       MEMBERS_SCRIPT,
       ...own.map((file) => join(__dirname, `scripts/${file}.sh`)),

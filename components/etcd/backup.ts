@@ -1,6 +1,7 @@
 import { createHmac } from "node:crypto";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
+import { OUTBOUND_SCRIPT } from "../host/egress";
 import { shellQuote } from "../host/quote";
 import { shellFile } from "../host/script";
 import { s3Credentials } from "../objects/s3";
@@ -56,9 +57,10 @@ export function backupFiles(cluster: ClusterSpec, role: Role): Record<string, st
       KEY_FILES: role === "master" ? KEY_FILES : "",
     }),
     ...(ssh && { "backup.known_hosts": `${knownAs(ssh)} ${ssh.hostKey}` }),
-    ...(s3?.caCert !== undefined && { "backup.ca.crt": s3.caCert }),
-    "backup-program.sh": ["snapshot.sh", "backup-local.sh", "backup-store.sh", "backup-program.sh"]
-      .map((file) => shellFile(join(__dirname, "scripts", file)))
+    // With this file restic reads no other CAs.
+    ...(s3?.caCert !== undefined && { "backup.ca.crt": [s3.caCert, ...(cluster.trustedCas ?? [])].join("\n") }),
+    "backup-program.sh": [OUTBOUND_SCRIPT, ...["snapshot.sh", "backup-local.sh", "backup-store.sh", "backup-program.sh"]
+      .map((file) => join(__dirname, "scripts", file))].map(shellFile)
       .join("\n"),
     "backup.service": unit("take", "Saves etcd and the cluster's keys"),
     "backup.timer": timer("@backup_at@", 10),

@@ -1,6 +1,8 @@
 import { join } from "node:path";
 import type * as pulumi from "@pulumi/pulumi";
 import { firewallFiles, HostGroup, hostExporters, hostTargets, scriptOfRole } from "../host";
+import { DIRECT_SCRIPT } from "../host/directScript";
+import { proxySecrets } from "../host/egress";
 import type { NamedSecrets } from "../objects/secrets";
 import type { Pki } from "../pki/pki";
 import type { ScrapeTarget } from "../spec/scrapeTarget";
@@ -25,7 +27,7 @@ export interface EtcdClusterArgs {
   pki: Pki;
   /** Private ssh key; absent: the agent of SSH_AUTH_SOCK. */
   privateKey?: pulumi.Input<string>;
-  /** Values of the secret config keys that `etcd.backup` names, by key. */
+  /** Values of the secret config keys that `etcd.backup` and `proxy` name, by key. */
   secrets?: NamedSecrets;
 }
 
@@ -61,7 +63,7 @@ export class EtcdCluster extends HostGroup {
           ...backupFiles(cluster, "etcd"),
           ...firewallFiles(cluster, { ports: [ETCD_METRICS_PORT, NODE_EXPORTER_PORT] }),
         },
-        shell: [BACKUP_SCRIPT, ...MEMBER_SCRIPTS, IDENTITY_SCRIPT, join(__dirname, "scripts/etcd.sh")],
+        shell: [DIRECT_SCRIPT, BACKUP_SCRIPT, ...MEMBER_SCRIPTS, IDENTITY_SCRIPT, join(__dirname, "scripts/etcd.sh")],
       },
       this,
     );
@@ -71,7 +73,7 @@ export class EtcdCluster extends HostGroup {
         ...originParameters(cluster, host),
         ...backupParameters(cluster, host),
       },
-      secrets: { ...secretsOf(pki, host), ...backupSecrets(cluster, "etcd", args.secrets) },
+      secrets: { ...secretsOf(pki, host), ...backupSecrets(cluster, "etcd", args.secrets), ...proxySecrets(cluster, args.secrets) },
     });
     this.ready = this.rollOut(name, {
       hosts: cluster.hosts.etcd,

@@ -3,6 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { artifactBase, artifactManifest } from "../spec/artifacts";
 import { FORMAT } from "../spec/record/record";
 import type { ClusterSpec, Role } from "../spec/types";
+import { egressFiles } from "./egress";
 import { FIREWALL_RULES } from "./firewall";
 import { metricsFiles } from "./metrics";
 import { RoleScript } from "./roleScript";
@@ -24,6 +25,8 @@ export const LIBRARY = join(__dirname, "scripts/lib.sh");
 const COMMON = [
   "format.sh",
   "preflight.sh",
+  "outbound.sh",
+  "egress.sh",
   "artifacts.sh",
   "packages.sh",
   "firewall.sh",
@@ -59,6 +62,7 @@ export function scriptOfRole(
           .map(({ name, path, sha256, members }) => [name, path, sha256 ?? "-", ...members].join(" "))
           .join("\n"),
         images: manifest.images[args.role].join("\n"),
+        ...egressFiles(cluster),
         ...metricsFiles(cluster, args.role),
         ...args.files,
       },

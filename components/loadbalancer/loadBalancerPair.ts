@@ -12,6 +12,8 @@ import {
   type Resources,
   type RoleScript,
 } from "../host";
+import { DIRECT_SCRIPT } from "../host/directScript";
+import { proxySecrets, type GivenSecrets } from "../host/egress";
 import type { ScrapeTarget } from "../spec/scrapeTarget";
 import type { ClusterSpec, HostSpec } from "../spec/types";
 import { haproxyConfig, LB_PATHS, STATS_PORT } from "./haproxy";
@@ -29,6 +31,8 @@ export interface LoadBalancerPairArgs {
   caCertPem: pulumi.Input<string>;
   /** Private ssh key; absent: the agent of SSH_AUTH_SOCK. */
   privateKey?: pulumi.Input<string>;
+  /** Value of the secret config key that `proxy` names, by key. */
+  secrets?: GivenSecrets;
   /**
    * Resources that must be ready before a running pair is changed; none by default. Given the control plane nodes, the pair keeps using the old
    * ones until the new ones serve.
@@ -87,6 +91,7 @@ export class LoadBalancerPair extends HostGroup {
       secrets: {
         "/run/ha-kubernetes/ca.crt": args.caCertPem,
         "/run/ha-kubernetes/stats-password": password,
+        ...proxySecrets(args.cluster, args.secrets),
       },
     });
     return this.rollOut(name, {
@@ -139,7 +144,7 @@ function pairScript(name: string, cluster: ClusterSpec, parent: pulumi.Resource)
         "live.sh": shellFile(join(scripts, "live.sh")),
         "notify.sh": shellFile(join(scripts, "notify.sh")),
       },
-      shell: ["loadbalancer.sh", "haproxy.sh", "reboot.sh"].map((file) => join(scripts, file)),
+      shell: [DIRECT_SCRIPT, ...["loadbalancer.sh", "haproxy.sh", "reboot.sh"].map((file) => join(scripts, file))],
     },
     parent,
   );

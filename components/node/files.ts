@@ -1,6 +1,7 @@
 import { noteOfNode } from "../spec/changes";
 import { FLAT_KEYS } from "../spec/record/flatRecord";
 import type { ClusterSpec } from "../spec/types";
+import { registryFiles } from "./registries";
 
 /** Embedded files that masters and workers share, by name. */
 export function nodeFiles(cluster: ClusterSpec): Record<string, string> {
@@ -14,13 +15,13 @@ export function nodeFiles(cluster: ClusterSpec): Record<string, string> {
     "flat-keys": Object.entries(FLAT_KEYS)
       .map(([key, flat]) => `${flat}\t${key}`)
       .join("\n"),
-    ...(cluster.artifacts.registryMirror && { "hosts.toml": mirrorConfig(cluster.artifacts.registryMirror) }),
+    ...registryFiles(cluster),
   };
 }
 
 /**
- * Kernel settings that Kubernetes expects. The size of the conntrack table is kube-proxy's default for four cores; it is set here, as
- * kube-proxy fails on hosts on which it may not set it.
+ * Kernel settings that Kubernetes expects. The size of the conntrack table holds only on nodes that joined without
+ * `node_conntrack` (scripts/defaults.sh).
  *
  * @see https://kubernetes.io/docs/setup/production-environment/container-runtimes/
  */
@@ -60,13 +61,6 @@ function containerdConfig(cluster: ClusterSpec): string {
 
 [plugins."io.containerd.cri.v1.runtime".containerd.runtimes.runc.options]
   SystemdCgroup = true
-`;
-}
-
-/** One mirror for all registries; containerd sends it the registry's name as parameter "ns". */
-function mirrorConfig(mirror: string): string {
-  return `[host."${mirror}"]
-  capabilities = ["pull", "resolve"]
 `;
 }
 

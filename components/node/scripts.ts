@@ -1,7 +1,9 @@
 import { join } from "node:path";
+import { DIRECT_SCRIPT } from "../host/directScript";
 
 /** Shell files that masters and workers share, in their order. */
-export const NODE_SCRIPTS = [
+export const NODE_SCRIPTS = [DIRECT_SCRIPT, ...[
+  "defaults.sh",
   "system.sh",
   "containerd.sh",
   "kubelet.sh",
@@ -9,4 +11,4 @@ export const NODE_SCRIPTS = [
   "node.sh",
   "ready.sh",
   "wipe.sh",
-].map((file) => join(__dirname, "scripts", file));
+].map((file) => join(__dirname, "scripts", file))];

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { givenSecret } from "../spec/secretNames";
 
 /** Values of secret config keys, by the names of the keys. */
 export type NamedSecrets = Readonly<Record<string, pulumi.Input<string>>>;
@@ -9,9 +10,5 @@ export function namedSecret(
   name: string,
   path: string,
 ): pulumi.Output<string> {
-  const value = secrets?.[name];
-  if (value === undefined) {
-    throw new Error(`${path} names the secret ${name}, which is not given. Next: give it in \`secrets\``);
-  }
-  return pulumi.secret(value);
+  return pulumi.secret(givenSecret(secrets, name, path));
 }

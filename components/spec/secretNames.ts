@@ -22,6 +22,15 @@ export function receiverSecretNames(receivers: ReceiversSpec): Map<string, strin
   return new Map(secretsIn("monitoring.receivers", receivers));
 }
 
+/** The value of the secret that the config key `path` names; throws if `secrets` lacks it. */
+export function givenSecret<T>(secrets: Readonly<Record<string, T>> | undefined, name: string, path: string): T {
+  const value = secrets?.[name];
+  if (value === undefined) {
+    throw new Error(`${path} names the secret ${name}, which is not given. Next: give it in \`secrets\``);
+  }
+  return value;
+}
+
 /** Every key that ends in "Secret" names a secret; a group that is switched off needs none. */
 function secretsIn(path: string, value: unknown): [name: string, path: string][] {
   if (typeof value === "string") return path.endsWith("Secret") ? [[value, path]] : [];

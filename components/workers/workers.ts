@@ -1,9 +1,11 @@
 import { join } from "node:path";
 import type * as pulumi from "@pulumi/pulumi";
 import { HostGroup, scriptOfRole } from "../host";
+import { proxySecrets, type GivenSecrets } from "../host/egress";
 import { workerJoinConfig, workerTokenConfig } from "../controlplane/kubeadm";
 import { nodeFiles } from "../node/files";
 import { nodeLabels } from "../node/labels";
+import { stageSecrets } from "../node/registries";
 import { NODE_SCRIPTS } from "../node/scripts";
 import type { Pki } from "../pki/pki";
 import { PROFILES } from "../spec/profiles";
@@ -17,6 +19,8 @@ export interface WorkersArgs {
   pki: Pki;
   /** Private ssh key; absent: the agent of SSH_AUTH_SOCK. */
   privateKey?: pulumi.Input<string>;
+  /** Values of the secret config keys that `proxy` and `registries` name, by key. */
+  secrets?: GivenSecrets;
   /** Resources that a worker needs to join: the control plane. */
   joinAfter: pulumi.Resource[];
 }
@@ -61,13 +65,15 @@ export class Workers extends HostGroup {
       rollout: { order: "together" },
       after: args.joinAfter,
       formerNames: { stage: "prepare", apply: "join" },
-      stage: () => ({ parameters: { cluster: pki.clusterId } }),
+      stage: () => ({ parameters: { cluster: pki.clusterId }, secrets: stageSecrets(cluster, args.secrets) }),
       apply: (host) => ({
         parameters: { labels: nodeLabels(host) },
         secrets: {
           "/run/ha-kubernetes/ca.crt": pki.clusterCa.trusted,
           "/run/ha-kubernetes/joiner.crt": pki.joiner.certPem,
           "/run/ha-kubernetes/joiner.key": pki.joiner.keyPem,
+          // So that another password runs this phase, which restarts containerd.
+          ...proxySecrets(cluster, args.secrets),
         },
       }),
     }).applied;

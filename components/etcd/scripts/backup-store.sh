@@ -47,7 +47,7 @@ restic_with() {
     options=(--cacert "$SETTINGS/ca.crt")
   fi
   # shellcheck disable=SC1090
-  (set -a && . "$SETTINGS/$1.env" && exec timeout "$limit" restic "${options[@]}" "${@:2}")
+  (set -a && . "$SETTINGS/$1.env" && outbound timeout "$limit" restic "${options[@]}" "${@:2}")
 }
 
 # sftp_command: prints the ssh command that opens an SFTP session on the remote store.
@@ -84,6 +84,10 @@ refusal() {
   *'Access Denied'* | *[Aa]'ccess '[Kk]ey* | *signature*)
     cause="the keys of etcd.backup.s3 are wrong, or may not use the bucket"
     next="set them again by pulumi config set --secret, then: pulumi up"
+    ;;
+  *proxyconnect* | *'Proxy Authentication'*)
+    cause="the proxy is down, or refuses the login of proxy.user"
+    next="correct proxy in the config, or add the store to proxy.noProxy; then: pulumi up"
     ;;
   *x509*)
     cause="its certificate is of another CA than etcd.backup.s3.caCert, or of another name"

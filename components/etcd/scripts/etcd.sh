@@ -15,6 +15,7 @@ phase_stage() {
     step "preflight" etcd_preflight
     claim
   fi
+  step "egress" host_egress
   step "firewall packages" host_firewall_packages
   step "restore packages" restore_packages
   step "backup packages" host_backup_packages

@@ -29,14 +29,13 @@ file_sum() {
 
 # download PATH SHA256: downloads a file, unless the cache has it, and prints its path in the cache. Ends with an error if its sum differs.
 download() {
-  local file="$CACHE/$2" sum
+  local file="$CACHE/$2" sum error
   # A cached file is checked too: a loss of power may have cut it off.
   if [ ! -e "$file" ] || [ "$(file_sum "$file")" != "$2" ]; then
     rm -f "$file"
     mkdir -p "$CACHE"
-    curl -fsSL --retry 4 --retry-all-errors --retry-max-time 50 --connect-timeout 10 -o "$file.part" "$ARTIFACT_BASE/$1" ||
-      die "$ARTIFACT_BASE/$1 can't be fetched (curl exit code $?)" "this host can't reach that address, or artifacts.baseUrl is wrong" \
-        "on the host: curl -fI $ARTIFACT_BASE/$1"
+    error=$(outbound curl -fsSL --retry 4 --retry-all-errors --retry-max-time 50 --connect-timeout 10 -o "$file.part" "$ARTIFACT_BASE/$1" 2>&1) ||
+      download_failed "$ARTIFACT_BASE/$1" "$?" "$error"
     sum=$(file_sum "$file.part")
     if [ "$sum" != "$2" ]; then
       rm -f "$file.part"
@@ -46,6 +45,17 @@ download() {
     mv -f "$file.part" "$file"
   fi
   echo "$file"
+}
+
+# download_failed URL CODE WORDS: ends with an error, from curl's exit code and output.
+download_failed() {
+  local words cause next="on the host: curl -fI $1"
+  # curl repeats a malformed proxy address with its login.
+  words=$(sed -nE 's|[^/ ]*@||; s/^curl: \([0-9]+\) //p' <<<"$3" | tail -n 1 | cut -c1-200)
+  cause="this host can't reach that address, or artifacts.baseUrl is wrong$(outbound_note)"
+  [ ! -e "$PROXY_FILE" ] || next="on the host: set -a; . $PROXY_FILE; curl -fI $1"
+  [ "$2" -ne 60 ] || cause="the CA of the server, or of a proxy that opens TLS, is not in trustedCas"
+  die "$1 can't be fetched (curl exit code $2): $words" "$cause" "$next"
 }
 
 # artifact NAME: sets artifact_path, artifact_sum and artifact_members, which the functions below read.

@@ -29,14 +29,14 @@ ensure_packages() {
   apt_get update || true
   apt_get install -y --no-install-recommends "${missing[@]}" || die \
     "the packages ${missing[*]} can't be installed: $(sed -n 's/^E: //p' "$LOG_DIR/apt.log" | head -n 1 | cut -c1-200)" \
-    "the host can't reach a mirror of its distribution, or apt is broken or busy" "on the host: apt-get install ${missing[*]}"
+    "the host can't reach a mirror of its distribution, or apt is broken or busy$(outbound_note)" "on the host: apt-get install ${missing[*]}"
 }
 
 # apt_get ARGUMENT...: runs apt-get, again and again for up to 10 minutes while another program holds one of apt's locks. A new host
 # updates itself in its first minutes, and apt's own DPkg::Lock::Timeout does not wait for the locks of its lists and archives.
 apt_get() {
   local end=$((SECONDS + 600))
-  until apt-get -qq "$@" 2>&1 | tee "$LOG_DIR/apt.log"; do
+  until outbound apt-get -qq "$@" 2>&1 | tee "$LOG_DIR/apt.log"; do
     if [ "$SECONDS" -ge "$end" ] || ! grep -q '^E: Could not get lock' "$LOG_DIR/apt.log"; then
       return 1
     fi

@@ -39,7 +39,7 @@ preflight_services() {
 # preflight_clock URL: this host's clock differs by at most 30 s from that of the artifact server, by its Date header. k0sctl has the same limit.
 preflight_clock() {
   local theirs skew
-  theirs=$(curl -sSI --max-time 10 "$1" | tr -d '\r' | sed -n 's/^[Dd]ate: //p') || true
+  theirs=$(outbound curl -sSI --suppress-connect-headers --max-time 10 "$1" | tr -d '\r' | sed -n 's/^[Dd]ate: //p') || true
   [ -n "$theirs" ] || return 0
   skew=$(($(date +%s) - $(date -d "$theirs" +%s)))
   [ "${skew#-}" -le 30 ] || die "the clock is ${skew}s off (against $1)" "no time synchronisation runs" \

@@ -5,6 +5,7 @@ set -euo pipefail
 wipe_common() {
   host_metrics_off
   host_firewall_off
+  host_egress_off
   systemctl daemon-reload
   rm -rf "$STATE_DIR" "$CACHE" "$LOG_DIR" "$KUBECACHEDIR"
   # The oldest master also has the scripts of the cluster's checks and of the removal of hosts.

@@ -16,6 +16,7 @@ phase_stage() {
     step "preflight" lb_preflight
     claim
   fi
+  step "egress" host_egress
   step "packages" ensure_packages haproxy=haproxy keepalived=keepalived socat=socat
   step "firewall packages" host_firewall_packages
   step "metrics packages" host_metrics_packages

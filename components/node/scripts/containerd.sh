@@ -7,26 +7,64 @@ node_containerd() {
   install_tar containerd /usr/local/bin
   install_binary runc /usr/local/sbin/runc
   install_tar cni-plugins /opt/cni/bin
-  # On a host without CAP_SYS_RESOURCE (bit 24), such as a container, containerd must not try to lower OOM scores.
-  local bounding
-  bounding=$(awk '/^CapBnd/ { print $2 }' /proc/1/status)
   param[restrict_oom]=false
-  ((16#$bounding >> 24 & 1)) || param[restrict_oom]=true
+  may_lower_oom_scores || param[restrict_oom]=true
   filled containerd.toml | put_file /etc/containerd/config.toml 0644
   embedded containerd.service | put_file /etc/systemd/system/containerd.service 0644
+  local egress proxy=/etc/systemd/system/containerd.service.d/ha-kubernetes-proxy.conf
+  if [ -e "$PROXY_FILE" ]; then
+    # Not `Environment`, which shows the password to all users. With "-", as `stage` deletes the file before this one goes.
+    printf '[Service]\nEnvironmentFile=-%s\n' "$PROXY_FILE" | put_file "$proxy" 0644
+  else
+    rm -f "$proxy"
+  fi
+  containerd_egress_files | mapfile -t egress
   start_unit containerd.service /etc/containerd/config.toml /etc/systemd/system/containerd.service \
-    "$STATE_DIR/installed/containerd" "$STATE_DIR/installed/runc"
+    "$STATE_DIR/installed/containerd" "$STATE_DIR/installed/runc" "${egress[@]}"
 }
 
-# node_images: sets the registry mirror, which containerd reads before each pull, and imports this role's images from the bundle. Without a
-# bundle containerd pulls images when a pod starts.
-node_images() {
-  local sum path images file mirror=/etc/containerd/certs.d/_default/hosts.toml
+# containerd_egress_files: prints the paths of the config's proxy and CAs, if it has them. containerd reads both only at its start.
+containerd_egress_files() {
+  local file
+  for file in "$PROXY_FILE" "$TRUSTED_CAS"; do
+    [ ! -e "$file" ] || echo "$file"
+  done
+}
+
+# may_lower_oom_scores: false on a host without CAP_SYS_RESOURCE (bit 24), such as a container.
+may_lower_oom_scores() {
+  local bounding
+  bounding=$(awk '/^CapBnd/ { print $2 }' /proc/1/status)
+  ((16#$bounding >> 24 & 1))
+}
+
+# node_registries: writes the registries' mirrors and logins, which containerd reads before each pull; those of `registries` are in $secrets.
+# It removes only files of registries that were in the config.
+node_registries() {
+  local name names before directory=/etc/containerd/certs.d note=$STATE_DIR/registries
   if embedded hosts.toml >/dev/null; then
-    embedded hosts.toml | put_file "$mirror" 0644
+    embedded hosts.toml | put_file "$directory/_default/hosts.toml" 0644
   else
-    rm -f "$mirror"
+    rm -f "$directory/_default/hosts.toml"
   fi
+  names=$(embedded registries | cut -d ' ' -f 1) || true
+  before=$(cat "$note" 2>/dev/null) || true
+  [ -n "$names$before" ] || return 0
+  for name in $before; do
+    ! grep -qxF "$name" <<<"$names" || continue
+    rm -f "$directory/$name/hosts.toml"
+    # An empty directory would hide the mirror of all registries.
+    rmdir "$directory/$name" 2>/dev/null || true
+  done
+  printf '%s\n' "$names" | put_file "$note" 0644
+  for name in $names; do
+    sent_file "$directory/$name/hosts.toml" | put_file "$directory/$name/hosts.toml" 0600
+  done
+}
+
+# node_images: imports this role's images from the bundle. Without a bundle containerd pulls images when a pod starts.
+node_images() {
+  local sum path images file
   [ -n "$MANIFEST_SHA256" ] || return 0
   while read -r sum path images; do
     if [ -z "$images" ] || [ -e "$STATE_DIR/images/$sum" ] || ! wanted "$images"; then

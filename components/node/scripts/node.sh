@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# shellcheck disable=SC2154
+# shellcheck disable=SC2034,SC2154
 set -euo pipefail
 
 # The parts of the phases `stage` and `apply` that masters and workers share.
@@ -11,19 +11,23 @@ readonly NODE_PROGRAMS=(containerd runc cni-plugins kubelet kubeadm kubectl)
 # On a living node it only downloads; node_restart installs.
 node_stage() {
   local program
+  if embedded proxy >/dev/null || embedded registries >/dev/null; then secrets=$(cat); fi
   node_unchanged
   if first_time; then
     step "preflight" "$1"
     claim
   fi
+  step "egress" host_egress
   step "packages" ensure_packages conntrack=conntrack iptables=iptables ipset=ipset socat=socat jq=jq
   step "manifest" fetch_manifest
   if node_is_built; then
     for program in "${NODE_PROGRAMS[@]}"; do step "$program" fetch_artifact "$program"; done
   else
+    step "defaults" node_defaults
     node_runtime
     node_sum | put_file "$STATE_DIR/applied/node" 0644
   fi
+  step "registries" node_registries
   step "images" node_images
   # After a boot kube-router has no routes to other nodes yet. It writes this file again when it has them, and pods start then.
   echo 'r! /etc/cni/net.d/10-kuberouter.conflist' | put_file /etc/tmpfiles.d/ha-kubernetes.conf 0644
@@ -52,6 +56,7 @@ node_sum() {
       echo "$name $artifact_sum"
     done
     node_kubelet_facts
+    containerd_egress_files | xargs -r cat
   } | sha256sum
 }
 

@@ -5,7 +5,7 @@ set -euo pipefail
 # https://kubernetes.io/docs/setup/production-environment/container-runtimes/
 node_system() {
   printf 'overlay\nbr_netfilter\n' | put_file /etc/modules-load.d/ha-kubernetes.conf 0644
-  embedded sysctl.conf | put_file /etc/sysctl.d/90-ha-kubernetes.conf 0644
+  node_sysctls | put_file /etc/sysctl.d/90-ha-kubernetes.conf 0644
   local module key
   for module in overlay br_netfilter; do
     modprobe "$module" 2>/dev/null || true
@@ -18,6 +18,15 @@ node_system() {
   done
   node_no_swap
   node_time
+}
+
+# node_sysctls: prints the embedded kernel settings, without the size of the conntrack table where node_conntrack has chosen it.
+node_sysctls() {
+  if [ -e "$CONNTRACK_SYSCTLS" ]; then
+    embedded sysctl.conf | grep -v nf_conntrack_max
+  else
+    embedded sysctl.conf
+  fi
 }
 
 # node_no_swap: keeps swap off after the next boot. Besides the lines of fstab, systemd activates swap partitions that it finds itself.

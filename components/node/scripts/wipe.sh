@@ -21,6 +21,7 @@ node_wipe() {
     /etc/systemd/system/{kubelet,containerd}.service /etc/systemd/system/kubelet.service.d \
     /etc/modules-load.d/ha-kubernetes.conf /etc/tmpfiles.d/ha-kubernetes.conf /etc/sysctl.d/90-ha-kubernetes.conf \
     /usr/local/bin/{containerd,containerd-shim-runc-v2,ctr,kubelet,kubeadm,kubectl} /usr/local/sbin/runc
+  node_defaults_off
   local folder
   for folder in /var/lib/kubelet /var/lib/containerd /run/containerd; do
     [ ! -d "$folder" ] || find "$folder" -xdev -mindepth 1 -delete 2>/dev/null || true

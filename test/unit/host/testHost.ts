@@ -6,7 +6,7 @@ import { testFolder } from "../support/folder";
 import { pend } from "../support/programs";
 
 const COMPONENTS = join(__dirname, "..", "..", "..", "components");
-const COMMON = ["lib.sh", "quorum.sh", "preflight.sh", "artifacts.sh", "packages.sh", "wipe.sh"].map(
+const COMMON = ["lib.sh", "quorum.sh", "preflight.sh", "outbound.sh", "egress.sh", "artifacts.sh", "packages.sh", "wipe.sh"].map(
   (file) => `host/scripts/${file}`,
 );
 
