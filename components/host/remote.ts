@@ -64,6 +64,17 @@ export class Remote {
     );
   }
 
+  /** Opens a TCP connection from this host to an address, as a jump host does. */
+  async tunnel(address: string, port: number): Promise<Duplex> {
+    const client = (await (this.clients ??= this.connect())).at(-1);
+    if (!client) throw new Error("no connection was made");
+    return new Promise((resolve, reject) =>
+      client.forwardOut("127.0.0.1", 0, address, port, (error, stream) =>
+        error ? reject(error) : resolve(stream),
+      ),
+    );
+  }
+
   /** Closes the connection; the next command opens another one. */
   close(): void {
     void this.clients?.then(

@@ -9,7 +9,7 @@ export const FAILOVER_RESERVE_PERCENT = 30;
  * Least and advised size of a master: a rule of thumb for a control plane with its audit log, and with etcd in a stacked cluster.
  * kubeadm itself only refuses fewer than 2 CPUs and less than 1.7 GB.
  */
-const MASTER = {
+export const MASTER = {
   cpus: { least: 4, advised: 8, unit: "CPUs" },
   memoryGiB: { least: 8, advised: 16, unit: "GiB" },
 } as const;
