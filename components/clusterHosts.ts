@@ -48,6 +48,10 @@ export function clusterHosts(name: string, args: HaClusterArgs, options: pulumi.
     },
     options,
   );
-  const workers = new Workers(`${name}-worker`, { ...common, pki, secrets, joinAfter: controlPlane.api }, options);
+  const workers = new Workers(
+    `${name}-worker`,
+    { ...common, pki, secrets, joinAfter: controlPlane.api },
+    options,
+  );
   return { pki, etcd, loadBalancers, controlPlane, workers, removal };
 }

@@ -77,7 +77,8 @@ export function clusterServices(
       )
     : undefined;
   const logStack = logs.enabled ? new Logs(`${name}-logs`, { ...stackArgs, logs }, opts) : undefined;
-  const workloadBackup = backup && new WorkloadBackup(`${name}-backup`, { backup, secrets, after }, opts);
+  const workloadBackup =
+    backup && new WorkloadBackup(`${name}-backup`, { backup, cluster, secrets, after }, opts);
   const samplesStack = anySample(samples)
     ? new Samples(
         `${name}-sample`,

@@ -6,6 +6,7 @@ import { configAnnotation } from "../objects/fingerprint";
 import { RESTRICTED, WORKERS_ONLY } from "../objects/pods";
 import { VELERO_IMAGE } from "../spec/services";
 import { BACKUP_NAMESPACE, VELERO } from "../spec/wellKnown";
+import type { PodEgress } from "./egress";
 import { NODE_AGENT as NAME } from "./names";
 import { COPIER_RESOURCES, PROBES, WRITABLE, WRITABLE_VOLUMES } from "./pods";
 
@@ -21,6 +22,7 @@ const CONFIG = { podResources: COPIER_RESOURCES };
  */
 export function nodeAgent(
   name: string,
+  egress: PodEgress,
   after: pulumi.Resource[],
   opts: pulumi.CustomResourceOptions,
 ): pulumi.Resource {
@@ -40,7 +42,7 @@ export function nodeAgent(
         "run-as-non-root": "only root can read the kubelet's folders",
       },
       podAnnotations: configAnnotation(CONFIG),
-      pod: POD,
+      pod: pod(egress),
     },
     { ...opts, dependsOn: [config, ...after] },
   );
@@ -48,7 +50,7 @@ export function nodeAgent(
 
 const { runAsNonRoot: _, ...RESTRICTED_ROOT } = RESTRICTED;
 
-const POD: types.input.core.v1.PodSpec = {
+const pod = (egress: PodEgress): types.input.core.v1.PodSpec => ({
   serviceAccountName: VELERO,
   // High priority, so that the agent also runs on a full worker.
   priorityClassName: "system-node-critical",
@@ -62,7 +64,11 @@ const POD: types.input.core.v1.PodSpec = {
       imagePullPolicy: "IfNotPresent",
       command: ["/velero"],
       args: ["node-agent", "server", `--node-agent-configmap=${NAME}`],
-      env: [{ name: "NODE_NAME", valueFrom: { fieldRef: { fieldPath: "spec.nodeName" } } }, ...WRITABLE.env],
+      env: [
+        { name: "NODE_NAME", valueFrom: { fieldRef: { fieldPath: "spec.nodeName" } } },
+        ...WRITABLE.env,
+        ...egress.env,
+      ],
       ...PROBES,
       // Upstream sets none. The agent has the records of all copied volumes in memory, some kilobytes each.
       resources: { requests: { cpu: "20m", memory: "64Mi" }, limits: { memory: "512Mi" } },
@@ -77,8 +83,13 @@ const POD: types.input.core.v1.PodSpec = {
           // Shows the agent volumes that the kubelet mounts after the agent's start.
           mountPropagation: "HostToContainer",
         },
+        ...egress.mounts,
       ],
     },
   ],
-  volumes: [...WRITABLE_VOLUMES, { name: "host-pods", hostPath: { path: "/var/lib/kubelet/pods" } }],
-};
+  volumes: [
+    ...WRITABLE_VOLUMES,
+    { name: "host-pods", hostPath: { path: "/var/lib/kubelet/pods" } },
+    ...egress.volumes,
+  ],
+});

@@ -5,6 +5,7 @@ import { NOBODY, RESTRICTED } from "../objects/pods";
 import { policyExceptions } from "../objects/policyExceptions";
 import { VELERO_AWS_IMAGE, VELERO_IMAGE } from "../spec/services";
 import { BACKUP_NAMESPACE, VELERO as NAME } from "../spec/wellKnown";
+import type { PodEgress } from "./egress";
 import { COPIER_RESOURCES, PROBES, WRITABLE, WRITABLE_VOLUMES } from "./pods";
 
 const LABELS = { "app.kubernetes.io/name": NAME };
@@ -15,6 +16,7 @@ const MAINTENANCE = "repo-maintenance";
 /** Installs Velero's server, which makes backups and restores, and deletes expired backups. */
 export function server(
   name: string,
+  egress: PodEgress,
   after: pulumi.Resource[],
   opts: pulumi.CustomResourceOptions,
 ): pulumi.Resource {
@@ -43,7 +45,7 @@ export function server(
         // Stops the old pod before the new one starts.
         strategy: { type: "Recreate" },
         selector: { matchLabels: LABELS },
-        template: { metadata: { labels: LABELS }, spec: POD },
+        template: { metadata: { labels: LABELS }, spec: pod(egress) },
       },
     },
     { ...opts, dependsOn: [maintenance, ...after] },
@@ -52,7 +54,7 @@ export function server(
 
 const SECURITY = { ...RESTRICTED, runAsUser: NOBODY };
 
-const POD: types.input.core.v1.PodSpec = {
+const pod = (egress: PodEgress): types.input.core.v1.PodSpec => ({
   serviceAccountName: NAME,
   initContainers: [
     {
@@ -77,13 +79,13 @@ const POD: types.input.core.v1.PodSpec = {
         "--default-volumes-to-fs-backup=true",
         `--repo-maintenance-job-configmap=${MAINTENANCE}`,
       ],
-      env: WRITABLE.env,
+      env: [...WRITABLE.env, ...egress.env],
       ...PROBES,
       // Memory as `velero install` (pkg/install/resources.go), but less than its 500m of CPU, as backups run at night only.
       resources: { requests: { cpu: "100m", memory: "128Mi" }, limits: { memory: "512Mi" } },
       securityContext: SECURITY,
-      volumeMounts: [...WRITABLE.mounts, { name: "plugins", mountPath: "/plugins" }],
+      volumeMounts: [...WRITABLE.mounts, { name: "plugins", mountPath: "/plugins" }, ...egress.mounts],
     },
   ],
-  volumes: [...WRITABLE_VOLUMES, { name: "plugins", emptyDir: {} }],
-};
+  volumes: [...WRITABLE_VOLUMES, { name: "plugins", emptyDir: {} }, ...egress.volumes],
+});

@@ -6,9 +6,10 @@ import { objectOptions } from "../objects/objectOptions";
 import { policyExceptions } from "../objects/policyExceptions";
 import { s3Credentials } from "../objects/s3";
 import type { NamedSecrets } from "../objects/secrets";
-import type { BackupSpec } from "../spec/types";
+import type { BackupSpec, ClusterSpec } from "../spec/types";
 import { BACKUP_NAMESPACE, MONITORING_CLIENTS, MONITORING_NAMESPACE, VELERO } from "../spec/wellKnown";
 import { customResources } from "./customResources";
+import { podEgress } from "./egress";
 import { METRICS_PORT } from "./names";
 import { nodeAgent } from "./nodeAgent";
 import { repositoryPassword } from "./repositoryPassword";
@@ -20,7 +21,9 @@ import { storageLocation } from "./storageLocation";
 export interface WorkloadBackupArgs {
   /** Section `backup` of the config: the bucket, the schedule, and how long backups are kept. */
   backup: BackupSpec;
-  /** Values of the secret config keys that `backup` names. */
+  /** The cluster, by whose proxy and CAs Velero reaches the bucket; directly by default. */
+  cluster?: Pick<ClusterSpec, "proxy" | "trustedCas" | "endpoint" | "network">;
+  /** Values of the secret config keys that `backup` and `proxy` name. */
   secrets?: NamedSecrets;
   /** Resources to wait for: nodes on which Velero can run. */
   after?: pulumi.Resource[];
@@ -53,8 +56,9 @@ export class WorkloadBackup extends pulumi.ComponentResource {
     const credentials = s3Credentials(backup.s3, secrets, "backup.s3");
     const location = storageLocation(name, backup.s3, credentials, [kinds], child);
     const prerequisites = [kinds, password.secret, location];
-    const velero = server(name, prerequisites, child);
-    const agent = nodeAgent(name, prerequisites, child);
+    const egress = podEgress(name, args.cluster, secrets, inNamespace);
+    const velero = server(name, egress, prerequisites, child);
+    const agent = nodeAgent(name, egress, prerequisites, child);
     this.repositoryPassword = password.value;
     this.ready = [velero, schedule(name, backup, [velero, agent], child)];
     this.registerOutputs();

@@ -51,6 +51,7 @@ export function checkParameters(cluster: ClusterSpec): Record<string, string> {
     namespaces: namespaces(cluster).join(","),
     network: NETWORK_SETS[cluster.network.cni],
     metrics: cluster.monitoring.metricsServer ? "yes" : "no",
+    ...(cluster.artifacts.kind !== "bundle" && { registries: "yes" }),
   };
 }
 

@@ -54,9 +54,12 @@ export class ControlPlane extends HostGroup {
     super("ha-kubernetes:index:ControlPlane", name, {}, opts);
     const { cluster, pki } = args;
     const keys = args.encryptionKeys ?? newEncryptionKey(`${name}-encryption`, this).apply((key) => [key]);
-    const secrets = { ...secretsOf(cluster, pki, keys), ...backupSecrets(cluster, "master", args.secrets),
-// So that another password runs `apply`, which restarts containerd.
-...proxySecrets(cluster, args.secrets) };
+    const secrets = {
+      ...secretsOf(cluster, pki, keys),
+      ...backupSecrets(cluster, "master", args.secrets),
+      // So that another password runs `apply`, which restarts containerd.
+      ...proxySecrets(cluster, args.secrets),
+    };
     const { masters } = cluster.hosts;
     // Changes when Pulumi renews its certificates, so that masters then renew those of kubeadm. Both topologies have this certificate.
     const certificates = { certificates_until: pki.apiserverEtcdClient.validUntil };
@@ -69,7 +72,10 @@ export class ControlPlane extends HostGroup {
       rollout: { order: cluster.topology === "stacked" ? "one by one" : "first alone" },
       after: args.after,
       formerNames: { stage: "prepare", apply: "kubeadm" },
-      stage: () => ({ parameters: { cluster: pki.clusterId, ...certificates }, secrets: stageSecrets(cluster, args.secrets) }),
+      stage: () => ({
+        parameters: { cluster: pki.clusterId, ...certificates },
+        secrets: stageSecrets(cluster, args.secrets),
+      }),
       apply: (host) => ({
         parameters: {
           labels: nodeLabels(host),

@@ -58,9 +58,16 @@ export function backupFiles(cluster: ClusterSpec, role: Role): Record<string, st
     }),
     ...(ssh && { "backup.known_hosts": `${knownAs(ssh)} ${ssh.hostKey}` }),
     // With this file restic reads no other CAs.
-    ...(s3?.caCert !== undefined && { "backup.ca.crt": [s3.caCert, ...(cluster.trustedCas ?? [])].join("\n") }),
-    "backup-program.sh": [OUTBOUND_SCRIPT, ...["snapshot.sh", "backup-local.sh", "backup-store.sh", "backup-program.sh"]
-      .map((file) => join(__dirname, "scripts", file))].map(shellFile)
+    ...(s3?.caCert !== undefined && {
+      "backup.ca.crt": [s3.caCert, ...(cluster.trustedCas ?? [])].join("\n"),
+    }),
+    "backup-program.sh": [
+      OUTBOUND_SCRIPT,
+      ...["snapshot.sh", "backup-local.sh", "backup-store.sh", "backup-program.sh"].map((file) =>
+        join(__dirname, "scripts", file),
+      ),
+    ]
+      .map(shellFile)
       .join("\n"),
     "backup.service": unit("take", "Saves etcd and the cluster's keys"),
     "backup.timer": timer("@backup_at@", 10),

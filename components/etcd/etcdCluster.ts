@@ -63,7 +63,13 @@ export class EtcdCluster extends HostGroup {
           ...backupFiles(cluster, "etcd"),
           ...firewallFiles(cluster, { ports: [ETCD_METRICS_PORT, NODE_EXPORTER_PORT] }),
         },
-        shell: [DIRECT_SCRIPT, BACKUP_SCRIPT, ...MEMBER_SCRIPTS, IDENTITY_SCRIPT, join(__dirname, "scripts/etcd.sh")],
+        shell: [
+          DIRECT_SCRIPT,
+          BACKUP_SCRIPT,
+          ...MEMBER_SCRIPTS,
+          IDENTITY_SCRIPT,
+          join(__dirname, "scripts/etcd.sh"),
+        ],
       },
       this,
     );
@@ -73,7 +79,11 @@ export class EtcdCluster extends HostGroup {
         ...originParameters(cluster, host),
         ...backupParameters(cluster, host),
       },
-      secrets: { ...secretsOf(pki, host), ...backupSecrets(cluster, "etcd", args.secrets), ...proxySecrets(cluster, args.secrets) },
+      secrets: {
+        ...secretsOf(pki, host),
+        ...backupSecrets(cluster, "etcd", args.secrets),
+        ...proxySecrets(cluster, args.secrets),
+      },
     });
     this.ready = this.rollOut(name, {
       hosts: cluster.hosts.etcd,

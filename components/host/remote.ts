@@ -5,10 +5,16 @@ import { parsePrivateKey } from "sshpk";
 import { Client, type ClientChannel, type ConnectConfig, type ServerHostKeyAlgorithm } from "ssh2";
 import type { HostSpec, SshEndpoint } from "../spec/types";
 import { AdvisedError } from "./advisedError";
+import { DIRECT_SCRIPT } from "./directScript";
 import { shellQuote } from "./quote";
+import { shellFile } from "./script";
+import { withoutHeader } from "./shellHeader";
 
 /** Milliseconds between keepalive messages; after three unanswered ones ssh2 closes the connection. */
 const ALIVE_MS = 5_000;
+
+/** Begins every command: all of them talk to the cluster, never through the host's proxy. */
+const DIRECT = withoutHeader(shellFile(DIRECT_SCRIPT)).replaceAll(/^ *#.*\n/gm, "");
 
 /** There is no ssh connection to a host. Its services may run nevertheless. */
 export class UnreachableError extends AdvisedError {}
@@ -57,7 +63,7 @@ export class Remote {
     if (!client) throw new Error("no connection was made");
     const root = this.host.ssh.user === "root" ? "" : "sudo -n ";
     return new Promise((resolve, reject) =>
-      client.exec(`${root}bash -c ${shellQuote(command)}`, (error, channel) => {
+      client.exec(`${root}bash -c ${shellQuote(`${DIRECT}\n${command}`)}`, (error, channel) => {
         if (error) reject(new RemoteError(this.host.name, undefined, error.message));
         else this.transfer(channel, options).then(resolve, reject);
       }),

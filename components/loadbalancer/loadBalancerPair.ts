@@ -144,7 +144,10 @@ function pairScript(name: string, cluster: ClusterSpec, parent: pulumi.Resource)
         "live.sh": shellFile(join(scripts, "live.sh")),
         "notify.sh": shellFile(join(scripts, "notify.sh")),
       },
-      shell: [DIRECT_SCRIPT, ...["loadbalancer.sh", "haproxy.sh", "reboot.sh"].map((file) => join(scripts, file))],
+      shell: [
+        DIRECT_SCRIPT,
+        ...["loadbalancer.sh", "haproxy.sh", "reboot.sh"].map((file) => join(scripts, file)),
+      ],
     },
     parent,
   );

@@ -5,7 +5,9 @@ import type { ClusterSpec } from "../spec/types";
 
 /** Embedded files for `node_registries`: the mirror of all registries, and a line "NAME MIRROR USER" for each registry of the config. */
 export function registryFiles({ artifacts, registries = {} }: ClusterSpec): Record<string, string> {
-  const list = Object.entries(registries).map(([name, { mirror = "-", user = "-" }]) => `${name} ${mirror} ${user}`);
+  const list = Object.entries(registries).map(
+    ([name, { mirror = "-", user = "-" }]) => `${name} ${mirror} ${user}`,
+  );
   return {
     ...(artifacts.registryMirror !== undefined && { "hosts.toml": mirrorTable(artifacts.registryMirror) }),
     ...(list.length > 0 && { registries: list.join("\n") }),
@@ -24,7 +26,11 @@ export function stageSecrets(
     files[`/etc/containerd/certs.d/${name}/hosts.toml`] = pulumi
       .secret(password)
       .apply((word) =>
-        hostsToml(mirror, cluster.artifacts.registryMirror, user === undefined ? undefined : `${user}:${word}`),
+        hostsToml(
+          mirror,
+          cluster.artifacts.registryMirror,
+          user === undefined ? undefined : `${user}:${word}`,
+        ),
       );
   }
   return Object.keys(files).length > 0 ? files : undefined;
@@ -38,7 +44,9 @@ export function stageSecrets(
  */
 export function hostsToml(mirror?: string, mirrorOfAll?: string, login?: string): string {
   const header = (table: string): string =>
-    login === undefined ? "" : `[${table}]\n  Authorization = "Basic ${Buffer.from(login).toString("base64")}"\n`;
+    login === undefined
+      ? ""
+      : `[${table}]\n  Authorization = "Basic ${Buffer.from(login).toString("base64")}"\n`;
   if (mirror !== undefined) return mirrorTable(mirror) + header(`host.${tomlString(mirror)}.header`);
   return header("header") + (mirrorOfAll === undefined ? "" : mirrorTable(mirrorOfAll));
 }

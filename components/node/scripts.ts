@@ -2,13 +2,16 @@ import { join } from "node:path";
 import { DIRECT_SCRIPT } from "../host/directScript";
 
 /** Shell files that masters and workers share, in their order. */
-export const NODE_SCRIPTS = [DIRECT_SCRIPT, ...[
-  "defaults.sh",
-  "system.sh",
-  "containerd.sh",
-  "kubelet.sh",
-  "lease.sh",
-  "node.sh",
-  "ready.sh",
-  "wipe.sh",
-].map((file) => join(__dirname, "scripts", file))];
+export const NODE_SCRIPTS = [
+  DIRECT_SCRIPT,
+  ...[
+    "defaults.sh",
+    "system.sh",
+    "containerd.sh",
+    "kubelet.sh",
+    "lease.sh",
+    "node.sh",
+    "ready.sh",
+    "wipe.sh",
+  ].map((file) => join(__dirname, "scripts", file)),
+];

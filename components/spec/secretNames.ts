@@ -23,7 +23,11 @@ export function receiverSecretNames(receivers: ReceiversSpec): Map<string, strin
 }
 
 /** The value of the secret that the config key `path` names; throws if `secrets` lacks it. */
-export function givenSecret<T>(secrets: Readonly<Record<string, T>> | undefined, name: string, path: string): T {
+export function givenSecret<T>(
+  secrets: Readonly<Record<string, T>> | undefined,
+  name: string,
+  path: string,
+): T {
   const value = secrets?.[name];
   if (value === undefined) {
     throw new Error(`${path} names the secret ${name}, which is not given. Next: give it in \`secrets\``);

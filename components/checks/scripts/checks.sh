@@ -23,6 +23,7 @@ set -euo pipefail
 #   domain=D       DNS domain of the cluster, default cluster.local
 #   deadline=N     seconds for which failing checks are repeated, default 60; only the last findings are reported
 #   pull=N         the same for an image that can't be pulled, default 45
+#   registries=yes images come from registries, so a pull that failed for a passing reason gets the whole deadline
 #   fast=yes       only reads, creates no pods and repeats no check
 #   workloads=yes  also checks the users' workloads: pods and claims of all namespaces, budgets, events, usage, alerts
 #   services=HASH  not read; another value makes `up` run the checks again
@@ -97,11 +98,18 @@ settle() {
     grep -q '^fail' "$2" || return 0
     [ "$EPOCHSECONDS" -lt $((started + patience)) ] || return 0
     # The kubelet tries the pull again, but a wrong image name should be reported soon.
-    ! grep -q '^fail.*ImagePullBackOff' "$2" || [ "$EPOCHSECONDS" -lt $((started + ${param[pull]:-45})) ] || return 0
+    ! pull_is_hopeless "$2" || [ "$EPOCHSECONDS" -lt $((started + ${param[pull]:-45})) ] || return 0
     echo "checks.sh: after $((EPOCHSECONDS - started)) s: $(grep -m 1 '^fail' "$2" | cut -f 2,3)" >&"$progress"
     sleep "$pause"
     [ "$1" = network ] || [ "$pause" -ge 8 ] || pause=$((pause * 3 / 2))
   done
+}
+
+# pull_is_hopeless FILE: true if the findings name an image that another try won't bring. After a timeout, a 5xx or a rate limit one may.
+pull_is_hopeless() {
+  local refused='not found|manifest unknown|unauthorized|denied|authorization failed|authentication required|x509'
+  [ "${param[registries]:-no}" = yes ] || refused=""
+  grep -qiE "^fail.*ImagePullBackOff.*($refused)" "$1"
 }
 
 # finding ok|warn|fail NAME SEEN [NEXT]: prints a finding.

@@ -53,6 +53,7 @@ choose_server() {
 #
 #   node||NAME|READY|VERSION|cordoned|master|REASON       REASON: why the node is not Ready
 #   pod|NAMESPACE|NAME|READY|PHASE|NODE|WAITING|CREATED   WAITING: reason and image of each container that waits
+#   pull|||WORDS   before its pod: why an image can't be pulled
 #   set|NAMESPACE|KIND/NAME|WANTED|READY|UPDATED|changed  numbers of pods; `changed`: its controller has not observed the newest generation yet
 #   lease|NAMESPACE|NAME|HOLDER|RENEWED|SECONDS
 #
@@ -136,7 +137,7 @@ look_at_versions() {
 # look_at_system_pods: whether the pods of the cluster's own namespaces run, and none is missing.
 look_at_system_pods() {
   local kind namespace name fields ready phase node waiting created wanted updated changed role part first="" count=0 bad=() masters=()
-  local separate workers=0 unplaced=() too_large=()
+  local separate pull="" words workers=0 unplaced=() too_large=()
   declare -A pods=() lost=()
   while IFS='|' read -r kind namespace name fields; do
     case $kind in
@@ -145,8 +146,12 @@ look_at_system_pods() {
       if [ "$role" = master ]; then masters+=("$name"); else workers=$((workers + 1)); fi
       [ "$ready" = True ] || lost[$name]=1
       ;;
+    pull) pull=$fields ;;
     pod)
       IFS='|' read -r ready phase node waiting created separate <<<"$fields"
+      # The registry's answer is at the end of the kubelet's message.
+      words=$pull pull=""
+      [ "${#words}" -le 240 ] || words="${words%%:*}: ...${words: -200}"
       pods[$name]=1 count=$((count + 1))
       # The node has a finding of its own already.
       [ -z "${lost[${node:-none}]:-}" ] || continue
@@ -156,7 +161,7 @@ look_at_system_pods() {
       elif [ -n "$separate" ] && [ -z "$node" ]; then
         unplaced+=("$name is $phase")
       else
-        bad+=("$name is $phase$([ "$phase" != Running ] || echo " but not ready")${waiting:+, ${waiting% }}") first=${first:-"$namespace describe pod $name"}
+        bad+=("$name is $phase$([ "$phase" != Running ] || echo " but not ready")${waiting:+, ${waiting% }}${words:+ ($words)}") first=${first:-"$namespace describe pod $name"}
       fi
       ;;
     # Pods that a set has not created yet are in no list of pods.
