@@ -37,7 +37,7 @@ export function metricsFiles({ monitoring }: ClusterSpec, role: Role): Record<st
     "certificates.service": certificatesUnit(CERTIFICATES[role]),
     "certificates.timer": CERTIFICATES_TIMER,
     // On nodes node-exporter runs as a pod.
-    ...(role !== "master" && { "exporter.conf": EXPORTER_DROP_IN }),
+    ...(role !== "master" && { "exporter.conf": EXPORTER_DROP_IN, "exporter-boot.conf": EXPORTER_AT_BOOT }),
   };
 }
 
@@ -45,6 +45,17 @@ export function metricsFiles({ monitoring }: ClusterSpec, role: Role): Record<st
 const EXPORTER_DROP_IN = `[Service]
 ExecStart=
 ExecStart=/usr/bin/prometheus-node-exporter --web.listen-address=@address@:${NODE_EXPORTER_PORT} --collector.textfile.directory=${TEXTFILE_FOLDER}
+`;
+
+/** The exporter listens on the host's address, which may come seconds after the boot. The distribution's unit gives up within a second. */
+const EXPORTER_AT_BOOT = `[Unit]
+Wants=network-online.target
+After=network-online.target
+StartLimitIntervalSec=0
+
+[Service]
+Restart=always
+RestartSec=2
 `;
 
 function certificatesUnit(paths: readonly string[]): string {

@@ -23,6 +23,8 @@ export const LIBRARY = join(__dirname, "scripts/lib.sh");
 /** Shell files that the script of every role has. */
 const COMMON = [
   "format.sh",
+  "originals.sh",
+  "tenants.sh",
   "preflight.sh",
   "artifacts.sh",
   "packages.sh",

@@ -139,7 +139,9 @@ function pairScript(name: string, cluster: ClusterSpec, parent: pulumi.Resource)
         "live.sh": shellFile(join(scripts, "live.sh")),
         "notify.sh": shellFile(join(scripts, "notify.sh")),
       },
-      shell: ["loadbalancer.sh", "haproxy.sh", "reboot.sh"].map((file) => join(scripts, file)),
+      shell: ["preflight.sh", "loadbalancer.sh", "haproxy.sh", "reboot.sh"].map((file) =>
+        join(scripts, file),
+      ),
     },
     parent,
   );

@@ -2,6 +2,7 @@ import { join } from "node:path";
 
 /** Shell files that masters and workers share, in their order. */
 export const NODE_SCRIPTS = [
+  "preflight.sh",
   "system.sh",
   "containerd.sh",
   "kubelet.sh",

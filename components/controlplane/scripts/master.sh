@@ -6,6 +6,10 @@ set -euo pipefail
 readonly PKI=/etc/kubernetes/pki
 readonly ADMIN=/etc/kubernetes/admin.conf
 
+own_paths+=(/etc/systemd/system/kubelet-serving-approver.service /usr/local/sbin/kubelet-serving-approver)
+# The backup of a stacked member needs etcd's programs.
+[ -n "${ETCD_ENDPOINTS:-}" ] || own_paths+=(/etc/etcd /usr/local/bin/{etcd,etcdctl,etcdutl})
+
 phase_stage() {
   node_stage master_preflight
   ! certificates_expired || step "expired certificates" certificates_revive
@@ -128,26 +132,14 @@ phase_wipe() {
   # In a cluster that goes on, this API server first answers open requests, and takes its address off the Service `kubernetes`.
   ! cluster_goes_on || end_static_pods 10 kube-apiserver || true
   host_backup_off
-  etcd_programs_off
   systemctl disable --quiet --now kubelet-serving-approver.service ha-kubernetes-leave.service 2>/dev/null || true
-  rm -f /etc/systemd/system/{kubelet-serving-approver,ha-kubernetes-leave}.service \
-    /usr/local/sbin/{kubelet-serving-approver,ha-kubernetes-leave}
+  rm -f /etc/systemd/system/ha-kubernetes-leave.service /usr/local/sbin/ha-kubernetes-leave
   node_wipe master_wipe_etcd
 }
 
 # master_wipe_etcd: deletes the data of a stacked member.
 master_wipe_etcd() {
   [ -n "$ETCD_ENDPOINTS" ] || rm -rf /var/lib/etcd/{member,before-restore,restore-new}
-}
-
-# etcd_programs_off: removes the programs of etcd that the backup of a stacked member needed.
-etcd_programs_off() {
-  [ -n "$ETCD_ENDPOINTS" ] || rm -rf /etc/etcd /usr/local/bin/{etcd,etcdctl,etcdutl}
-}
-
-master_preflight() {
-  node_preflight 6443 10257 10259
-  [ -n "$ETCD_ENDPOINTS" ] || preflight_etcd
 }
 
 # master_files: writes the files that kubeadm, the control plane and the approver read.

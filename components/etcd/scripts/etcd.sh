@@ -7,12 +7,14 @@ readonly ETCD_DATA=/var/lib/etcd
 readonly ETCD_LOG=$ETCD_DATA/member/wal
 readonly ETCD_CONFIG=/etc/etcd/etcd.yaml
 
+own_paths+=(/etc/etcd /etc/systemd/system/etcd.service /usr/local/bin/{etcd,etcdctl,etcdutl})
+
 # Installs and starts the members of a new cluster, all at the same time, as none becomes healthy alone. Where the member runs already, it only
 # downloads. Parameters: `members`, the hosts of etcd when this one was added, "NAME=ADDRESS"; `joins`, "true" if the cluster lived then.
 phase_stage() {
   read_inputs
   if first_time; then
-    step "preflight" etcd_preflight
+    step "preflight" preflight etcd_preflight
     claim
   fi
   step "firewall packages" host_firewall_packages
@@ -67,7 +69,10 @@ phase_apply() {
 
 # etcd_install: installs the member and its host's firewall and backup, without starting the member.
 etcd_install() {
-  getent passwd etcd >/dev/null || useradd --system --home-dir "$ETCD_DATA" --shell /usr/sbin/nologin etcd
+  if ! getent passwd etcd >/dev/null; then
+    : | put_file "$STATE_DIR/made-user" 0644
+    useradd --system --home-dir "$ETCD_DATA" --shell /usr/sbin/nologin etcd
+  fi
   etcd_secrets
   step "artifacts" install_tar etcd /usr/local/bin
   step "configure" etcd_configure
@@ -89,15 +94,12 @@ phase_wipe() {
   host_backup_off
   systemctl disable --quiet --now etcd.service 2>/dev/null || true
   # The folder itself stays, as it may be a mount point.
-  [ ! -d "$ETCD_DATA" ] || find "$ETCD_DATA" -mindepth 1 -delete
-  rm -rf /etc/etcd /etc/systemd/system/etcd.service /usr/local/bin/etcd /usr/local/bin/etcdctl /usr/local/bin/etcdutl
+  [ ! -d "$ETCD_DATA" ] || find "$ETCD_DATA" -mindepth 1 ! -path "$ETCD_DATA/lost+found*" -delete
+  if [ -e "$STATE_DIR/made-user" ]; then
+    [ ! -d "$ETCD_DATA" ] || chown root:root "$ETCD_DATA"
+    userdel etcd || true
+  fi
   wipe_common
-}
-
-etcd_preflight() {
-  preflight_system
-  preflight_clock "$(first_artifact_url)"
-  preflight_etcd
 }
 
 # member_addresses: prints the addresses of parameter `members`, separated by commas.

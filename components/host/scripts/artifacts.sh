@@ -91,6 +91,7 @@ install_tar() {
 place() {
   # The cache's file may be the program itself already, from a run that was killed before its note.
   [ ! "$1" -ef "$2" ] || return 0
+  keep_original "$2"
   mkdir -p "${2%/*}"
   cp -lf "$1" "$2.new" 2>/dev/null || cp -f "$1" "$2.new"
   chmod 0755 "$2.new"

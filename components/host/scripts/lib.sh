@@ -4,6 +4,10 @@ set -Eeuo pipefail
 
 # Other locales may print decimal commas or sort letters differently, which breaks arithmetic and comparisons.
 export LC_ALL=C
+# A hardened secure_path of sudo may lack the directories of the package's programs.
+[[ :$PATH: == *:/usr/local/bin:* ]] || PATH=/usr/local/bin:$PATH
+[[ :$PATH: == *:/usr/local/sbin:* ]] || PATH=/usr/local/sbin:$PATH
+export PATH=$PATH:/usr/sbin:/sbin
 
 # Parameters from the command line, by name: ${param[address]}.
 declare -A param=()
@@ -34,6 +38,8 @@ main() {
     param["${pair%%=*}"]=${pair#*=}
   done
   become_root "$phase" "$@"
+  # The script of `ha check` leaves neither notes nor logs, and ends here.
+  ! defined check_host || check_host
   mkdir -p "$STATE_DIR"
   install -d -m 0700 "$LOG_DIR"
   exec 3>&1 4>&2 9>"$lock"
@@ -48,12 +54,17 @@ main() {
   trap 'failed=$BASH_COMMAND' ERR
   trap 'finish $?' EXIT
   # The scripts of checks and removals keep no notes.
-  [ "$(type -t host_format)" != function ] || host_format
+  ! defined host_format || host_format
   note_name "$phase"
   "phase_$phase"
   complete=yes
   # Bash reads a script while it runs, and a later `up` may have put a longer one in its place: it would go on there.
   exit 0
+}
+
+# defined FUNCTION: true if this script has that function.
+defined() {
+  declare -F "$1" >/dev/null
 }
 
 # note_name PHASE: notes the host's name in the config. Where a host was renamed, Pulumi first builds it under the new name and then runs the
@@ -75,8 +86,11 @@ note_name() {
 # become_root PHASE ARGS...: starts the script again as root, with the same standard input.
 become_root() {
   [ "$EUID" -ne 0 ] || return 0
-  sudo -n true 2>/dev/null || {
-    echo "${param[host]}: the ssh user $(id -un) is not root and may not use sudo without a password. Next: add '$(id -un) ALL=(ALL) NOPASSWD: ALL' to sudoers, or set ssh.user to root." >&2
+  local said without="a password" line
+  line="$(id -un) ALL=(ALL) NOPASSWD: ALL"
+  said=$(sudo -n true 2>&1) || {
+    [[ $said != *"must have a tty"* ]] || without="a terminal" line="Defaults:$(id -un) !requiretty"
+    echo "${param[host]}: the ssh user $(id -un) is not root and may not use sudo without $without. Next: add '$line' to sudoers, or set ssh.user to root." >&2
     exit 77
   }
   exec sudo -n bash "$0" "$@"
@@ -155,9 +169,11 @@ boot_time() {
   echo $((EPOCHSECONDS - $(ps -o etimes= -p 1)))
 }
 
-# put_file PATH MODE: writes standard input to a file. A killed run leaves the old file, never a part of the new one.
+# put_file PATH MODE: writes standard input to a file. A killed run leaves the old file, never a part of the new one. In a role's
+# script the wipe takes the change back: see originals.sh.
 put_file() {
   local new
+  ! defined keep_original || keep_original "$1"
   mkdir -p "${1%/*}"
   new=$(mktemp "${1%/*}/.new.XXXXXX")
   # On a full disk the partial file would take the last space.
@@ -171,12 +187,14 @@ put_file() {
   else
     mv -f "$new" "$1"
   fi
+  ! defined note_written || note_written "$1"
 }
 
 # checked_file PATH MODE COMMAND...: like put_file, but first runs COMMAND on the new file, and ends with an error if that fails.
 checked_file() {
   local path=$1 mode=$2 new
   shift 2
+  ! defined keep_original || keep_original "$path"
   mkdir -p "${path%/*}"
   new=$(mktemp "${path%/*}/.check.XXXXXX")
   cat >"$new"
@@ -210,6 +228,7 @@ receive_secrets() {
 # write_secrets: writes the files in $secrets; called again after a reset has deleted them.
 write_secrets() {
   local line path="" text=""
+  ! defined await_certificates || await_certificates
   while IFS= read -r line; do
     if [[ $line != "=== "* ]]; then
       text+=$line$'\n'

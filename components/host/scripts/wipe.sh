@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 set -euo pipefail
 
-# wipe_common: removes the files that all roles have in common; the last part of every wipe.
+# wipe_common: removes the role's paths and the files that all roles have in common, and puts back what the host had before; the last part of every wipe.
 wipe_common() {
   host_metrics_off
   host_firewall_off
-  systemctl daemon-reload
-  rm -rf "$STATE_DIR" "$CACHE" "$LOG_DIR" "$KUBECACHEDIR"
+  put_back_all
+  # The script goes with the notes: run again without them, it would delete the originals that are back in place.
+  rm -rf "$0" "$STATE_DIR" "$CACHE" "$LOG_DIR" "$KUBECACHEDIR"
   # The oldest master also has the scripts of the cluster's checks and of the removal of hosts.
-  rm -f "$0" "$(dirname "$0")"/.ha-kubernetes-{checks,network,removal}.sh
+  rm -f "$(dirname "$0")"/.ha-kubernetes-{checks,network,removal}.sh
 }

@@ -8,18 +8,23 @@ readonly LB_HAPROXY_DROP_IN=$LB_UNITS/haproxy.service.d/ha-kubernetes.conf
 readonly LB_VRRP_DROP_IN=$LB_UNITS/keepalived.service.d/ha-kubernetes.conf
 readonly LB_TMPFILES=/etc/tmpfiles.d/ha-kubernetes.conf
 
+own_paths+=(/etc/keepalived/keepalived.conf)
+
 # Installs the packages, on all hosts at the same time. On a new cluster it also starts the services: nobody has the VIP yet, so the hosts need
 # not take turns.
 phase_stage() {
   read_inputs
   if first_time; then
-    step "preflight" lb_preflight
+    step "preflight" preflight lb_preflight
+    keep_unit haproxy.service
+    keep_unit keepalived.service
     claim
   fi
   step "packages" ensure_packages haproxy=haproxy keepalived=keepalived socat=socat
   step "firewall packages" host_firewall_packages
   step "metrics packages" host_metrics_packages
-  if [ ! -e "$LB_VRRP" ]; then
+  # Keepalived's config says nothing, as the host may have had one of its own.
+  if [ ! -e "$LB_VRRP_DROP_IN" ]; then
     lb_prepare
     step "vip" lb_vip_free
     if [ -n "$vip_owner" ]; then rm -f "$LB_RUN"/{ca.crt,stats-password}; else lb_install; fi
@@ -62,24 +67,17 @@ phase_wipe() {
   fi
   systemctl disable --quiet --now haproxy.service 2>/dev/null || true
   rm -rf "$LB_RUN"
-  rm -f "$LB_CONFIG" "$LB_CA" "$LB_VRRP" "$LB_LIVE" "$LB_NOTIFY" "$LB_HAPROXY_DROP_IN" "$LB_VRRP_DROP_IN" \
+  rm -f "$LB_CONFIG" "$LB_CA" "$LB_LIVE" "$LB_NOTIFY" "$LB_HAPROXY_DROP_IN" "$LB_VRRP_DROP_IN" \
     "$LB_TMPFILES"
   rmdir "${LB_HAPROXY_DROP_IN%/*}" "${LB_VRRP_DROP_IN%/*}" 2>/dev/null || true
   wipe_common
-}
-
-lb_preflight() {
-  preflight_system
-  preflight_ports "$LB_PORT" "$LB_STATS_PORT"
-  preflight_disk /var/lib 512
 }
 
 # lb_facts: sets the parameters of the configs that depend on this host: its interface, its peers. Sets `peers` to their addresses.
 lb_facts() {
   local interface
   interface=$(ip -o -4 address show to "${param[address]}" | awk 'NR == 1 { print $2 }')
-  [ -n "$interface" ] || die "no interface holds ${param[address]}" "the host's address in the config is wrong" \
-    "set it to one of: $(ip -o -4 address show scope global | awk '{ sub("/.*", "", $4); print $4 }' | xargs)"
+  [ -n "$interface" ] || preflight_address
   param[interface]=${interface%@*}
   peers=$(lb_peers | sed '/^$/d' | sort -u)
   # Without any peer Keepalived would change from unicast to multicast, for which it restarts (1 s without VIP).
@@ -135,17 +133,10 @@ lb_unicast() {
   echo "  }"
 }
 
-# lb_vip_free: ends with an error if the VIP is in no network of this host, or if another machine has it than a load balancer of this cluster.
+# lb_vip_free: ends with an error if another machine has the VIP than a load balancer of this cluster.
 # Sets `vip_owner` to the MAC address of that load balancer, if there is one.
 lb_vip_free() {
-  [[ "$(ip -o route get "$LB_VIP" 2>&1)" != *@( via |nreachable)* ]] || die "the VIP $LB_VIP is in no network of this host" \
-    "endpoint.address or the host's netmask is wrong" \
-    "choose a free address of $(ip -o -4 route show dev "${param[interface]}" scope link | awk 'NR == 1 { print $1 }')"
-  # Any packet makes the kernel look up the address by ARP.
-  ip -4 neighbour flush to "$LB_VIP"
-  (echo >"/dev/udp/$LB_VIP/9") 2>/dev/null || true
-  sleep 0.5
-  vip_owner=$(ip -4 neighbour show to "$LB_VIP" | sed -n 's/.*lladdr \([0-9a-f:]*\).*/\1/p')
+  vip_owner=$(lb_vip_owner)
   [ -n "$vip_owner" ] || return 0
   curl -sS --max-time 5 --cacert "$LB_RUN/ca.crt" --resolve "$LB_DNS_NAME:$LB_PORT:$LB_VIP" -o /dev/null \
     "https://$LB_DNS_NAME:$LB_PORT/readyz" || die "the VIP $LB_VIP is in use by $vip_owner" \

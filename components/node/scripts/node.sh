@@ -13,7 +13,8 @@ node_stage() {
   local program
   node_unchanged
   if first_time; then
-    step "preflight" "$1"
+    step "preflight" preflight "$1"
+    swap_off
     claim
   fi
   step "packages" ensure_packages conntrack=conntrack iptables=iptables ipset=ipset socat=socat jq=jq
@@ -27,6 +28,14 @@ node_stage() {
   step "images" node_images
   # After a boot kube-router has no routes to other nodes yet. It writes this file again when it has them, and pods start then.
   echo 'r! /etc/cni/net.d/10-kuberouter.conflist' | put_file /etc/tmpfiles.d/ha-kubernetes.conf 0644
+}
+
+# swap_off: switches swap off, as the kubelet refuses to run with it.
+swap_off() {
+  local said
+  [ -z "$(swapon --show --noheadings)" ] || said=$(swapoff -a 2>&1) || true
+  [ -z "$(swapon --show --noheadings)" ] || die "swap is on: $(swapon --show=NAME --noheadings | xargs)${said:+ ($said)}" \
+    "too little memory for what is swapped out" "free some memory, then on the host: swapoff -a"
 }
 
 # node_runtime: installs kernel settings, container runtime and kubelet, and restarts the services whose files changed.
@@ -101,18 +110,6 @@ node_status() {
 # kubeadm_error: prints the last error of kubeadm in the log of phase `apply`.
 kubeadm_error() {
   grep -E '^error|\[ERROR' "$LOG_DIR/apply.log" | tail -n 1 | cut -c1-300
-}
-
-# node_preflight [PORT...]: checks of a new node. PORT: further ports that must be free.
-node_preflight() {
-  preflight_system
-  preflight_clock "$(first_artifact_url)"
-  preflight_swap
-  preflight_services containerd docker kubelet
-  preflight_ports 10250 "$@"
-  preflight_disk /var/lib 4096
-  [ ! -e /etc/kubernetes/kubelet.conf ] || die "/etc/kubernetes/kubelet.conf exists already" \
-    "the host is or was a node of another cluster" "if that node may go: kubeadm reset, rm -rf /etc/kubernetes, then pulumi up again"
 }
 
 # node_unchanged: ends with an error if the config changes a setting that a living node can't change. The node's values are in the file

@@ -2,6 +2,10 @@
 # shellcheck disable=SC2154
 set -euo pipefail
 
+own_paths+=(/etc/kubernetes /etc/cni /etc/containerd /opt/cni /var/lib/cni
+  /etc/systemd/system/{kubelet.service,kubelet.service.d,containerd.service,swap.target}
+  /usr/local/bin/{containerd,containerd-shim-runc-v2,ctr,kubelet,kubeadm,kubectl} /usr/local/sbin/runc)
+
 # node_may_go: ends with an error if this node was not taken out of a cluster that goes on.
 node_may_go() {
   ! cluster_goes_on || [ -z "$(wipe_kubectl get node "${param[host]}" -o name)" ] ||
@@ -17,15 +21,11 @@ node_wipe() {
   wipe_mounts
   wipe_network
   [ "$(built_with network.cni)" != calico ] || wipe_calico
-  rm -rf /etc/kubernetes /etc/cni /etc/containerd /opt/cni /var/lib/cni /run/flannel \
-    /etc/systemd/system/{kubelet,containerd}.service /etc/systemd/system/kubelet.service.d \
-    /etc/modules-load.d/ha-kubernetes.conf /etc/tmpfiles.d/ha-kubernetes.conf /etc/sysctl.d/90-ha-kubernetes.conf \
-    /usr/local/bin/{containerd,containerd-shim-runc-v2,ctr,kubelet,kubeadm,kubectl} /usr/local/sbin/runc
+  rm -rf /run/flannel /etc/modules-load.d/ha-kubernetes.conf /etc/tmpfiles.d/ha-kubernetes.conf /etc/sysctl.d/90-ha-kubernetes.conf
   local folder
   for folder in /var/lib/kubelet /var/lib/containerd /run/containerd; do
-    [ ! -d "$folder" ] || find "$folder" -xdev -mindepth 1 -delete 2>/dev/null || true
+    [ ! -d "$folder" ] || find "$folder" -xdev -mindepth 1 ! -path "$folder/lost+found*" -delete 2>/dev/null || true
   done
-  systemctl unmask --quiet swap.target
   "${1:-true}"
   wipe_common
 }

@@ -118,10 +118,10 @@ describe("a master that holds etcd", () => {
         install_tar() { :; }
         restore_packages() { :; }
         host_backup_off() { :; }
-        etcd_programs_off() { :; }
         ${phase}`,
       shell: [
         "host/scripts/firewall.sh",
+        "node/scripts/preflight.sh",
         "controlplane/scripts/api.sh",
         "controlplane/scripts/renew-certificates.sh",
         "controlplane/scripts/kubeadm.sh",

@@ -6,9 +6,16 @@ import { testFolder } from "../support/folder";
 import { pend } from "../support/programs";
 
 const COMPONENTS = join(__dirname, "..", "..", "..", "components");
-const COMMON = ["lib.sh", "quorum.sh", "preflight.sh", "artifacts.sh", "packages.sh", "wipe.sh"].map(
-  (file) => `host/scripts/${file}`,
-);
+const COMMON = [
+  "lib.sh",
+  "originals.sh",
+  "tenants.sh",
+  "quorum.sh",
+  "preflight.sh",
+  "artifacts.sh",
+  "packages.sh",
+  "wipe.sh",
+].map((file) => `host/scripts/${file}`);
 
 /** Result of a script. */
 export interface ScriptResult {
