@@ -8,7 +8,7 @@ readonly LB_HAPROXY_DROP_IN=$LB_UNITS/haproxy.service.d/ha-kubernetes.conf
 readonly LB_VRRP_DROP_IN=$LB_UNITS/keepalived.service.d/ha-kubernetes.conf
 readonly LB_TMPFILES=/etc/tmpfiles.d/ha-kubernetes.conf
 
-own_paths+=(/etc/keepalived/keepalived.conf)
+own_paths+=(/etc/keepalived/{keepalived.conf,api-live,api-notify})
 
 # Installs the packages, on all hosts at the same time. On a new cluster it also starts the services: nobody has the VIP yet, so the hosts need
 # not take turns.
@@ -67,7 +67,7 @@ phase_wipe() {
   fi
   systemctl disable --quiet --now haproxy.service 2>/dev/null || true
   rm -rf "$LB_RUN"
-  rm -f "$LB_CONFIG" "$LB_CA" "$LB_LIVE" "$LB_NOTIFY" "$LB_HAPROXY_DROP_IN" "$LB_VRRP_DROP_IN" \
+  rm -f "$LB_CONFIG" "$LB_CA" "$LB_HAPROXY_DROP_IN" "$LB_VRRP_DROP_IN" \
     "$LB_TMPFILES"
   rmdir "${LB_HAPROXY_DROP_IN%/*}" "${LB_VRRP_DROP_IN%/*}" 2>/dev/null || true
   wipe_common

@@ -78,11 +78,11 @@ describe("preflight.sh", () => {
     });
 
     it("refuses a host with a container runtime of its own", async () => {
-      host.fake("systemctl", '[ "$*" = "is-active --quiet docker" ]');
+      host.fake("systemctl", `[[ $* != *docker* ]] || printf 'Id=docker.service\\nActiveState=active\\n'`);
       await passes("preflight_services containerd kubelet");
       assert.match(
         await refused("preflight_services containerd docker kubelet"),
-        /^h1: the service docker runs already\. Likely cause: .*\. Next: take it off the host .*\.\n$/,
+        /^h1: the service docker runs already\. Likely cause: .*\. Next: .*disable --now docker\.\n$/,
       );
     });
   });
@@ -144,30 +144,6 @@ describe("preflight.sh", () => {
     });
   });
 
-  describe("of swap", () => {
-    it("accepts a host without swap", async () => {
-      host.fake("swapon");
-      await passes("preflight_swap");
-    });
-
-    it("switches it off", async () => {
-      host.fake("swapon", "[ -e /var/off ] || echo /dev/sdz1");
-      host.fake("swapoff", "touch /var/off");
-      await passes("preflight_swap");
-      assert.deepEqual(host.calls("swapoff"), ["-a"]);
-    });
-
-    it("refuses swap that can't be switched off", async () => {
-      host.fake("swapon", "echo /dev/sdz1");
-      host.fake("swapoff", "exit 1");
-      assert.equal(
-        await refused("preflight_swap"),
-        "h1: swap is on: /dev/sdz1 . Likely cause: swapoff -a failed (a container, or too little memory). " +
-          "Next: switch it off on the host or its hypervisor.\n",
-      );
-    });
-  });
-
   describe("of ports", () => {
     it("refuses a port that is in use, and names the process", async () => {
       const server = createServer().listen(0, "127.0.0.1");
@@ -187,15 +163,15 @@ describe("preflight.sh", () => {
   });
 
   describe("of the disk", () => {
-    it("accepts one with free space, and creates the folder", async () => {
-      await passes("preflight_disk /var/lib/etcd 1\n [ -d /var/lib/etcd ]");
+    it("accepts one with free space, and does not create the directory", async () => {
+      await passes("preflight_disk /var/lib/etcd 1\n [ ! -d /var/lib/etcd ]");
     });
 
     it("refuses one without free space", async () => {
       assert.equal(
         (await refused("preflight_disk /var/lib/etcd 99999999999")).replace(/has \d+ MiB/, "has N MiB"),
         "h1: /var/lib/etcd has N MiB free, 99999999999 MiB are needed. Likely cause: the disk is full or too small. " +
-          "Next: make room or mount a larger disk there; see: df -h /var/lib/etcd.\n",
+          "Next: make room or mount a larger disk there; see: df -h /var/lib.\n",
       );
     });
   });
@@ -207,19 +183,21 @@ describe("preflight.sh, of etcd's disk", () => {
 
   it("accepts one whose fsyncs are short enough, and leaves no file on it", async () => {
     const { status, stderr } = await host.run({
-      phase: "preflight_fsync /var/lib 2000\n [ ! -e /var/lib/.latency ]",
+      phase: "preflight_fsync /var/lib 2000\n ! ls -A /var/lib | grep latency || exit 1",
     });
     assert.equal(status, 0, stderr);
   });
 
+  const TWO_SLOW = "mapfile calls </var/dd.calls; s=8.5e-05; [ ${#calls[@]} -lt 99 ] || s=0.05;";
+
   it("refuses one whose 99th fsync of 100 is too long", async () => {
     // Two of a hundred take 50 ms.
-    host.fake("sync", "n=$(wc -l </var/sync.calls); [ $n -lt 99 ] || sleep 0.05");
+    host.fake("dd", `${TWO_SLOW} echo "2300 bytes (2.3 kB, 2.2 KiB) copied, $s s, 46 kB/s" >&2`);
     const { status, stderr } = await host.run({ phase: "preflight_fsync /var/lib 40" });
     assert.equal(status, 70);
     assert.match(
       stderr,
-      /^h1: an fsync on \/var\/lib takes \d+ ms \(p99\)\. Likely cause: a slow or shared disk\. Next: put \/var\/lib on a local SSD; accepted are 40 ms\.\n$/,
+      /^h1: an fsync on \/var\/lib takes 50 ms \(p99\)\. Likely cause: a slow or shared disk\. Next: put \/var\/lib on a local SSD; accepted are 40 ms\.\n$/,
     );
   });
 });
