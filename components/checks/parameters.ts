@@ -13,18 +13,21 @@ import {
 const NETWORK_NAMESPACES: Record<Cni, readonly string[]> = {
   "kube-router": ["kube-system"],
   calico: ["kube-system", "tigera-operator", "calico-system"],
+  none: ["kube-system"],
 };
 
-/** Namespace and name of the DaemonSet of the pod network. Its pods have the same name as label k8s-app. */
+/** Namespace and name of the DaemonSet of the pod network. Its pods have the same name as label k8s-app. That of the operator's own is not known. */
 const NETWORK_SETS: Record<Cni, string> = {
   "kube-router": "kube-system/kube-router",
   calico: "calico-system/calico-node",
+  none: "",
 };
 
 /** Labels k8s-app of the pods without which a node has no pod network, each before those that need it. */
 const NETWORK_APPS: Record<Cni, readonly string[]> = {
   "kube-router": ["kube-router"],
   calico: ["tigera-operator", "calico-typha", "calico-node"],
+  none: [],
 };
 
 /** Parameters of pod-network.sh that describe this cluster. Services run on workers, so they don't wait for the masters' network. */

@@ -9,7 +9,7 @@ import { KUBE_ROUTER_METRICS_PORT, kubeRouter } from "./kubeRouter";
 
 /** Arguments of {@link Network}. */
 export interface NetworkArgs {
-  /** The checked cluster; `network.cni` chooses between Calico and kube-router. */
+  /** The checked cluster; `network.cni` chooses between Calico, kube-router and none. */
   cluster: ClusterSpec;
   /** Chart of Calico on this machine; default: charts/tigera-operator-vVERSION.tgz, which `ha charts` downloads. */
   calicoChart?: ChartFile;
@@ -32,6 +32,9 @@ export class Network extends pulumi.ComponentResource {
       case "calico":
         calico(name, args.cluster, args.calicoChart, child);
         this.scrapeTargets = [{ job: "calico", at: { port: CALICO_METRICS_PORTS.node, nodes: "all" } }];
+        break;
+      case "none":
+        this.scrapeTargets = [];
         break;
     }
     this.registerOutputs();

@@ -101,6 +101,8 @@ export const ETCD_IMAGE_REPOSITORY = "gcr.io/etcd-development";
 /** Images of the pod network; for Calico, those of the chart with goldmane, whisker, flexVolumePath and the CSI driver off. */
 export function cniImages(cni: ClusterSpec["network"]["cni"], v: Versions): string[] {
   switch (cni) {
+    case "none":
+      return [];
     case "kube-router":
       return [`docker.io/cloudnativelabs/kube-router:v${v.kubeRouter}`];
     case "calico":

@@ -4,6 +4,7 @@ import type { Problem } from "./problems";
 import { GIB } from "./profiles";
 import type { ClusterRecord, SettingKey } from "./record/record";
 import type { Problems } from "./rules";
+import { settingsLine } from "./textMap";
 import type { ClusterSpec } from "./types";
 
 /** A cluster before its warnings are known. */
@@ -28,6 +29,16 @@ interface Setting {
 
 const KUBEADM = "kubeadm wrote it when the control plane was built";
 const OBJECTS = "`up` changes the objects in the cluster";
+
+const FLAGS = ["apiServerArgs", "controllerManagerArgs", "schedulerArgs"] as const;
+const RESERVATIONS = ["systemReserved", "kubeReserved"] as const;
+
+/** Settings that earlier releases did not have, so that their clusters were built without them. */
+const LATER_KEYS: readonly SettingKey[] = [
+  ...FLAGS.map((key) => `controlPlane.${key}` as const),
+  ...RESERVATIONS.map((key) => `kubelet.${key}` as const),
+  "kubelet",
+];
 
 /** Every setting of the config. The functions below and docs/operations/changes.md read this table. The page has one row for `profile`. */
 export const SETTINGS: readonly Setting[] = [
@@ -85,6 +96,25 @@ export const SETTINGS: readonly Setting[] = [
     ["network.nodeCidrMaskSize", (c) => `/${c.network.nodeCidrMaskSize}`],
   ),
   setting("network.encapsulation", "by up", "the CNI's pods are replaced, on a part of the nodes at a time"),
+  setting("network.mtu", "by up", "for pods that start from then on"),
+  setting("network.bgp", "by up", "another `asn` splits the pod network until all nodes have it"),
+  setting("controlPlane.oidc", "by up", "the API servers restart one after the other"),
+  ...FLAGS.map((key) =>
+    setting(`controlPlane.${key}`, "on new clusters", KUBEADM, [
+      `controlPlane.${key}`,
+      (c) => settingsLine(c.controlPlane[key]),
+    ]),
+  ),
+  setting("kubelet", "on new clusters", KUBEADM, [
+    "kubelet",
+    (c) => settingsLine({ ...c.kubelet, systemReserved: undefined, kubeReserved: undefined }),
+  ]),
+  ...RESERVATIONS.map((key) =>
+    setting(`kubelet.${key}`, "on new clusters", KUBEADM, [
+      `kubelet.${key}`,
+      (c) => settingsLine(c.kubelet?.[key]),
+    ]),
+  ),
   setting("controlPlane.extraSans", "on new clusters", KUBEADM, [
     "controlPlane.extraSans",
     (c) => c.controlPlane.extraSans.join(", "),
@@ -136,6 +166,7 @@ export const SETTINGS: readonly Setting[] = [
   setting(HOST_LISTS.loadbalancer, "by up", "a new one is ready before another one [leaves](hosts.md)"),
   setting("hosts[].name, address, role", "never", "[replace the host](hosts.md), or restore its name"),
   setting("hosts[].rack, zone", "on new hosts", "a node keeps those that it joined with"),
+  setting("hosts[].labels, taints", "by up", "no service restarts for them"),
   ...CA_NAMES.map((ca) =>
     setting(caPath(ca), "never", "`up` can't rotate a CA yet", [ca, (c) => c.caFingerprints[caPath(ca)]]),
   ),
@@ -160,6 +191,12 @@ export function settingsOf(cluster: Cluster): ClusterRecord["settings"] {
   return Object.fromEntries(valuesOf(cluster).map(({ key, now }) => [key, now]));
 }
 
+/** The settings that a running cluster was built with, as far as they are known. */
+export function recordedSettings({ settings }: ClusterRecord): ClusterRecord["settings"] {
+  if (settings.name === undefined) return settings;
+  return { ...Object.fromEntries(LATER_KEYS.map((key) => [key, ""])), ...settings };
+}
+
 /** Settings that a node notes when it is built, "KEY<tab>VALUE" a line; it refuses other values. */
 export function noteOfNode(cluster: Cluster): string {
   return valuesOf(cluster, "never")
@@ -169,7 +206,7 @@ export function noteOfNode(cluster: Cluster): string {
 
 /** Settings of a running cluster that the config changes although `up` can't. */
 export function changesSince(record: ClusterRecord, cluster: Cluster): Problems {
-  const { settings } = record;
+  const settings = recordedSettings(record);
   const changed = (effect: Effect, message: string, cure: string): Problem[] =>
     valuesOf(cluster, effect)
       .filter(({ key, now }) => (settings[key] ?? now) !== now)

@@ -1,4 +1,6 @@
 import { z } from "zod";
+import { flagsOf } from "./controlPlaneArgs";
+import { oidcSchema } from "./oidc";
 import type { ProfileName } from "./profiles";
 import { about, text, type DeepReadonly } from "./schemaHelpers";
 import { checkAddressOrName } from "./validators/addresses";
@@ -35,6 +37,10 @@ export const controlPlaneSchema = z
       .array(text(checkAddressOrName))
       .default([])
       .meta(about("More names and addresses for the API servers' certificates.")),
+    oidc: oidcSchema,
+    apiServerArgs: flagsOf("kube-apiserver"),
+    controllerManagerArgs: flagsOf("kube-controller-manager"),
+    schedulerArgs: flagsOf("kube-scheduler"),
   })
   .prefault({})
   .meta(about("Additions to the control plane."));
@@ -50,7 +56,7 @@ export function controlPlaneSpec(config: z.output<typeof controlPlaneSchema>, pr
 /** Kubelet's own default (kubelet config v1beta1 defaults.go), the number Kubernetes is tested with (kubernetes.io, cluster-large). */
 const MAX_PODS = 110;
 
-/** Settings of the nodes, for which the config has no keys. */
+/** Settings of the nodes, by the profile. Section `kubelet` overrides `maxPods`. */
 export interface NodeSpec {
   readonly maxPods: number;
   /** Workers that join at the same time. */

@@ -137,6 +137,7 @@ function* keys(prefix: string, group: Part): Generator<[string, Part, boolean]> 
 function typeName(part: Part): string {
   if (part.enum !== undefined) return part.enum.join(", ");
   if (part.properties !== undefined) return "group";
+  if (part.type === "object") return "map";
   if (part.items !== undefined) return `list of ${part.items.properties === undefined ? "texts" : "groups"}`;
   const name = part.type === "string" ? "text" : part.type === "integer" ? "whole number" : (part.type ?? "");
   // Without an upper end of its own, zod gives the largest safe integer.

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { ifAccepted } from "./acceptedParts";
+import { bgpRule, bgpSchema } from "./bgp";
 import { cidrSize, contains, nodeBlocks, overlaps, parseCidr, parseIpv4 } from "./cidr";
 import { nameOf } from "./hosts/hosts";
 import type { ProfileName } from "./profiles";
@@ -15,6 +16,7 @@ export const DEFAULT_POD_CIDR = "10.244.0.0/16";
 const ENCAPSULATIONS = {
   calico: ["None", "VXLAN", "VXLANCrossSubnet", "IPIP", "IPIPCrossSubnet"],
   "kube-router": ["None", "IPIP", "IPIPCrossSubnet"],
+  none: [],
 } as const;
 
 /**
@@ -23,7 +25,11 @@ const ENCAPSULATIONS = {
  * Calico: VXLAN between subnets only, without BGP, whose full mesh is tested to 100 nodes (kops#6047).
  * kube-router: its own default, IP-in-IP between subnets only (--overlay-type in its user guide).
  */
-const DEFAULT_ENCAPSULATION = { calico: "VXLANCrossSubnet", "kube-router": "IPIPCrossSubnet" } as const;
+const DEFAULT_ENCAPSULATION = {
+  calico: "VXLANCrossSubnet",
+  "kube-router": "IPIPCrossSubnet",
+  none: "None",
+} as const;
 
 /**
  * Bits of each node's part of the pod network. /24, kube-controller-manager's default: 256 nodes of 254 addresses. /25: 512 nodes of
@@ -35,9 +41,13 @@ export const NODE_CIDR_MASK_SIZE: Record<ProfileName, number> = { small: 24, med
 export const networkSchema = z
   .strictObject({
     cni: z
-      .enum(["calico", "kube-router"])
+      .enum(["calico", "kube-router", "none"])
       .default("calico")
-      .meta(about("Pod network; kube-router is for small sites.")),
+      .meta(
+        about(
+          "Pod network; kube-router is for small sites, `none` for [your own](networks.md#your-own-pod-network).",
+        ),
+      ),
     podCidr: text(checkCidr)
       .default(DEFAULT_POD_CIDR)
       .meta(about("Addresses of pods; can't be changed later.")),
@@ -60,6 +70,14 @@ export const networkSchema = z
           `calico ${DEFAULT_ENCAPSULATION.calico}, kube-router ${DEFAULT_ENCAPSULATION["kube-router"]}`,
         ),
       ),
+    // From the least that IPv6 and QUIC need, with room for a tunnel, to the most that switches offer.
+    mtu: z
+      .int()
+      .min(1330)
+      .max(9216)
+      .optional()
+      .meta(about("MTU of the network between the hosts; pods get it less the tunnel's header.", "detected")),
+    bgp: bgpSchema,
   })
   .prefault({})
   .meta(about("Pod and Service networks."));
@@ -86,6 +104,8 @@ export const networkRules: readonly Rule[] = [
   serviceSize,
   podSize,
   choices,
+  ownNetwork,
+  bgpRule,
 ];
 
 /** Pod and Service networks share no address. */
@@ -169,6 +189,16 @@ function* podSize(config: ClusterConfig): Generator<RuleProblem> {
   }
 }
 
+/** Settings of a pod network that the package does not install would have no effect. */
+function* ownNetwork({ network }: ClusterConfig): Generator<RuleProblem> {
+  if (network.cni !== "none") return;
+  for (const key of ["encapsulation", "mtu", "bgp"] as const) {
+    if (network[key] === undefined) continue;
+    const cure = "delete it, and set it in your own pod network";
+    yield error(`network.${key}`, network[key], "has no effect with network.cni: none", cure);
+  }
+}
+
 /** Nodes to which kube-router's full BGP mesh is known to hold (kops#6047, the same mesh as Calico's). */
 const MESH_NODES_MAX = 100;
 
@@ -176,7 +206,7 @@ const MESH_NODES_MAX = 100;
 function* choices(config: ClusterConfig): Generator<RuleProblem> {
   const { cni, encapsulation, proxyMode } = config.network;
   const offered: readonly string[] = ENCAPSULATIONS[cni];
-  if (encapsulation !== undefined && !offered.includes(encapsulation)) {
+  if (cni !== "none" && encapsulation !== undefined && !offered.includes(encapsulation)) {
     const cure = `write one of ${offered.join(", ")}, or leave it out`;
     yield error("network.encapsulation", encapsulation, `is not offered by ${cni}`, cure);
   }

@@ -8,6 +8,7 @@ import { etcdSpec } from "./etcd";
 import { etcdBackupRules } from "./etcdBackup";
 import { hostRules, hostSpec } from "./hosts/hosts";
 import { originsOf } from "./hosts/origins";
+import { kubeletRules, kubeletSpec } from "./kubelet";
 import { loadBalancerRule, preferredFirst } from "./loadBalancer";
 import { logsRules, logsSpec } from "./logs";
 import { monitoringRules, monitoringSpec } from "./monitoring";
@@ -39,6 +40,7 @@ const CLUSTER_RULES: readonly Rule[] = [
   loadBalancerRule,
   endpointRule,
   ...networkRules,
+  ...kubeletRules,
   ...artifactsRules,
   versionRule,
   ...etcdBackupRules,
@@ -128,6 +130,7 @@ function complete(
     etcd: etcdSpec(config.etcd, name),
     controlPlane: controlPlaneSpec(config.controlPlane, profile),
     node: NODE_SETTINGS[profile],
+    kubelet: kubeletSpec(config.kubelet, record),
     ...servicesSpec(config),
     caFingerprints: fingerprints,
     ...(ssh.privateKey !== undefined && { sshPrivateKeySecret: ssh.privateKey }),

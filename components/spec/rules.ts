@@ -1,4 +1,5 @@
 import { ifAccepted } from "./acceptedParts";
+import { keepsPodsOff } from "./hosts/taints";
 import { showValue, type Problem } from "./problems";
 import { PROFILES, type Topology } from "./profiles";
 import type { ClusterConfig } from "./schema";
@@ -74,12 +75,13 @@ export function* enoughWorkers(
   switchPath: string,
   replicas: Readonly<Record<string, number>>,
 ): Generator<RuleProblem> {
-  const workers = hostsOf(config, "worker").length;
+  const all = hostsOf(config, "worker");
+  const workers = all.filter((host) => !keepsPodsOff(host)).length;
   const tooMany = Object.entries(replicas).filter(([, count]) => count > workers);
   if (tooMany.length === 0) return;
   const pods = tooMany.map(([noun, count]) => `${count} ${noun}`).join(" and ");
   const message =
-    `runs ${pods}, each on a worker of its own, and ${thereAre(workers, "worker")}: ` +
+    `runs ${pods}, each on a worker of its own, and ${thereAre(workers, workers < all.length ? "untainted worker" : "worker")}: ` +
     "the rest stays Pending, and an `up` that changes them fails";
   const missing = Math.max(...tooMany.map(([, count]) => count)) - workers;
   const cure = `add ${plural(missing, "worker")}, or set ${switchPath}: false`;

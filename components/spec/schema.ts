@@ -5,6 +5,7 @@ import { controlPlaneSchema } from "./controlPlane";
 import { endpointSchema } from "./endpoint";
 import { etcdSchema } from "./etcd";
 import { hostsSchema } from "./hosts/hosts";
+import { kubeletSchema } from "./kubelet";
 import { loadBalancerSchema } from "./loadBalancer";
 import { logsSchema } from "./logs";
 import { monitoringSchema } from "./monitoring";
@@ -44,6 +45,7 @@ export const clusterSchema = z
     network: networkSchema,
     etcd: etcdSchema,
     controlPlane: controlPlaneSchema,
+    kubelet: kubeletSchema,
     artifacts: artifactsSchema,
     ssh: sshSchema,
     storage: storageSchema,

@@ -12,6 +12,7 @@ import type { EndpointSpec } from "./endpoint";
 import type { EtcdSpec } from "./etcd";
 import type { HostSpec } from "./hosts/hosts";
 import type { Origins } from "./hosts/origins";
+import type { KubeletSpec } from "./kubelet";
 import type { LoadBalancerSpec } from "./loadBalancer";
 import type { LogsSpec } from "./logs";
 import type { MonitoringSpec } from "./monitoring";
@@ -54,7 +55,7 @@ export type Role = HostSpec["role"];
 /** How one machine is reached by ssh. */
 export type SshEndpoint = Omit<HostSpec["ssh"], "jump">;
 
-/** Pod network that is installed. */
+/** Pod network that is installed; "none": the operator installs one. */
 export type Cni = NetworkSpec["cni"];
 
 /** CPU architecture of all hosts of a cluster, in the words of upstream's file names. */
@@ -80,6 +81,8 @@ export interface ClusterSpec {
   readonly etcd: EtcdSpec;
   readonly controlPlane: ControlPlaneSpec;
   readonly node: NodeSpec;
+  /** Settings of the kubelets; absent: those of the package, without reservations. */
+  readonly kubelet?: KubeletSpec;
   readonly storage: StorageSpec;
   readonly monitoring: MonitoringSpec;
   readonly logs: LogsSpec;

@@ -8,6 +8,7 @@ import { checkAddressOrName, checkIpv4 } from "../validators/addresses";
 import { checkLabelValue, checkNodeName, checkUser } from "../validators/names";
 import { capacity } from "./capacity";
 import { counts } from "./counts";
+import { labelKeys, labelRules } from "./labels";
 import { placement } from "./placement";
 
 const hostSchema = z.strictObject({
@@ -26,6 +27,7 @@ const hostSchema = z.strictObject({
     .optional()
     .meta(about("The host's rack; used to check that no rack holds a quorum.")),
   zone: text(checkLabelValue).optional().meta(about("Zone, which becomes `topology.kubernetes.io/zone`.")),
+  ...labelKeys,
   cpus: z.int().min(1).optional().meta(about("CPUs, for the capacity warnings only.", "not checked")),
   memoryGiB: z
     .number()
@@ -92,6 +94,7 @@ export const hostRules: readonly Rule[] = [
   lostHosts,
   placement,
   capacity,
+  ...labelRules,
 ];
 
 /** Only a living cluster can have lost hosts. */

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { settingsOf } from "../changes";
+import { recordedSettings, settingsOf } from "../changes";
 import { ConfigError } from "../problems";
 import type { ClusterSpec } from "../types";
 import { fromFlat, toFlat } from "./flatRecord";
@@ -13,10 +13,10 @@ export type BuiltWith = Readonly<Record<string, string>>;
 
 /** The record of a cluster, to be stored. Settings that `up` can't change stay as they were recorded, because the hosts have them. */
 export function builtWith(cluster: Omit<ClusterSpec, "warnings">, before: BuiltWith = {}): BuiltWith {
-  const { settings, adopted } = readRecord(before);
+  const earlier = readRecord(before);
   const { etcd, containerd, runc, cniPlugins, calico, kubeRouter } = cluster.versions;
   const record: ClusterRecord = {
-    settings: { ...settingsOf(cluster), ...settings },
+    settings: { ...settingsOf(cluster), ...recordedSettings(earlier) },
     versions: { etcd, containerd, runc, cniPlugins, calico, kubeRouter },
     hosts: Object.values(cluster.hosts)
       .flat()
@@ -24,7 +24,7 @@ export function builtWith(cluster: Omit<ClusterSpec, "warnings">, before: BuiltW
         const origin = cluster.origins[name];
         return { name, address, role, ...(origin && { hostKey: ssh.hostKey, origin }) };
       }),
-    adopted,
+    adopted: earlier.adopted,
   };
   // Parsed, so that the keys have the same order in every run.
   const text = JSON.stringify(recordSchema.parse(record));
