@@ -24,6 +24,8 @@ export const LIBRARY = join(__dirname, "scripts/lib.sh");
 /** Shell files that the script of every role has. */
 const COMMON = [
   "format.sh",
+  "originals.sh",
+  "tenants.sh",
   "preflight.sh",
   "outbound.sh",
   "egress.sh",

@@ -146,7 +146,7 @@ function pairScript(name: string, cluster: ClusterSpec, parent: pulumi.Resource)
       },
       shell: [
         DIRECT_SCRIPT,
-        ...["loadbalancer.sh", "haproxy.sh", "reboot.sh"].map((file) => join(scripts, file)),
+        ...["preflight.sh", "loadbalancer.sh", "haproxy.sh", "reboot.sh"].map((file) => join(scripts, file)),
       ],
     },
     parent,

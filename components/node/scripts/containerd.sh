@@ -39,9 +39,9 @@ may_lower_oom_scores() {
 }
 
 # node_registries: writes the registries' mirrors and logins, which containerd reads before each pull; those of `registries` are in $secrets.
-# It removes only files of registries that were in the config.
+# A hosts.toml of the operator lies beside the package's while its registry is in the config.
 node_registries() {
-  local name names before directory=/etc/containerd/certs.d note=$STATE_DIR/registries
+  local name names before file directory=/etc/containerd/certs.d note=$STATE_DIR/registries
   if embedded hosts.toml >/dev/null; then
     embedded hosts.toml | put_file "$directory/_default/hosts.toml" 0644
   else
@@ -52,9 +52,14 @@ node_registries() {
   [ -n "$names$before" ] || return 0
   for name in $before; do
     ! grep -qxF "$name" <<<"$names" || continue
-    rm -f "$directory/$name/hosts.toml"
+    file=$directory/$name/hosts.toml
+    if [ -e "$file.before-ha-kubernetes" ]; then cp -a "$file.before-ha-kubernetes" "$file"; else rm -f "$file"; fi
     # An empty directory would hide the mirror of all registries.
     rmdir "$directory/$name" 2>/dev/null || true
+  done
+  for name in $names; do
+    file=$directory/$name/hosts.toml
+    grep -qxF "$name" <<<"$before" || [ ! -e "$file" ] || cp -a "$file" "$file.before-ha-kubernetes"
   done
   printf '%s\n' "$names" | put_file "$note" 0644
   for name in $names; do

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 set -euo pipefail
 
-# Settings that a node gets before it joins. A node that joined without them stays as it is.
+# Settings that a node gets before it joins. A node that joined without them stays as it is. The wipe finds the files by put_file's notes.
 
 # Sorts after every other file, so that it wins. The limits are in files that the operator's own can override.
 readonly REQUIRED_SYSCTLS=/etc/sysctl.d/zz-ha-kubernetes.conf
@@ -22,17 +22,6 @@ node_defaults() {
     printf '[Service]\nOOMScoreAdjust=-999\n' | put_file /etc/systemd/system/containerd.service.d/ha-kubernetes-oom.conf 0644
   fi
   node_direct_units
-}
-
-node_defaults_off() {
-  local unit units=/etc/systemd/system
-  rm -f "$REQUIRED_SYSCTLS" "$CONNTRACK_SYSCTLS" "$NETWORKD_DROP_IN" /etc/modules-load.d/ha-kubernetes-conntrack.conf \
-    "$units"/containerd.service.d/ha-kubernetes-*.conf
-  for unit in "${DIRECT_UNITS[@]}" containerd; do
-    rm -f "$units/$unit.service.d/ha-kubernetes-direct.conf"
-    rmdir "$units/$unit.service.d" 2>/dev/null || true
-  done
-  rmdir "${NETWORKD_DROP_IN%/*}" 2>/dev/null || true
 }
 
 # node_required_sysctls: makes the kernel settings without which pods have no network win over the host's own. `sysctl --system` reads

@@ -8,11 +8,11 @@ import { pend } from "../support/programs";
 const COMPONENTS = join(__dirname, "..", "..", "..", "components");
 const COMMON = [
   "lib.sh",
+  "originals.sh",
+  "tenants.sh",
   "quorum.sh",
   "preflight.sh",
-  "outbound.sh",
-  "egress.sh",
-  "artifacts.sh",
+  "outbound.sh", "egress.sh", "artifacts.sh",
   "packages.sh",
   "wipe.sh",
 ].map((file) => `host/scripts/${file}`);
