@@ -1,5 +1,6 @@
 import { checkParameters } from "./checks/parameters";
 import type { ClusterSpec, HostSpec } from "./spec/types";
+import { allHosts } from "./spec/hosts/roles";
 
 /** Data by which the command `ha` connects to a cluster's hosts and checks them; the stack's output `access`. */
 export interface Access {
@@ -11,7 +12,7 @@ export interface Access {
   readonly endpoint: Pick<ClusterSpec["endpoint"], "address" | "port" | "dnsName">;
   /** Id of the cluster; every host has it noted. */
   readonly clusterId: string;
-  /** All hosts, with their pinned host keys and jump hosts. */
+  /** All hosts, each in its main role, with their pinned host keys and jump hosts. */
   readonly hosts: readonly HostSpec[];
   /** Private ssh key; default: the keys of the ssh agent at SSH_AUTH_SOCK. */
   readonly sshPrivateKey?: string;
@@ -21,13 +22,13 @@ export interface Access {
 
 /** The access data of a cluster. Treat all of it as secret, as it may contain the ssh key. */
 export function accessTo(cluster: ClusterSpec, clusterId: string, sshPrivateKey?: string): Access {
-  const { name, topology, endpoint, hosts } = cluster;
+  const { name, topology, endpoint } = cluster;
   return {
     name,
     topology,
     endpoint: { address: endpoint.address, port: endpoint.port, dnsName: endpoint.dnsName },
     clusterId,
-    hosts: Object.values(hosts).flat(),
+    hosts: allHosts(cluster),
     ...(sshPrivateKey !== undefined && { sshPrivateKey }),
     checks: checkParameters(cluster),
   };

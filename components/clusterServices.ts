@@ -13,6 +13,7 @@ import { databaseClass } from "./spec/storageClasses";
 import type { ClusterSpec } from "./spec/types";
 import { MONITORING_NAMESPACE } from "./spec/wellKnown";
 import { Storage } from "./storage";
+import { controlPlaneWorks } from "./spec/hosts/roles";
 
 /** Arguments of {@link clusterServices}. */
 export interface ClusterServicesArgs {
@@ -44,9 +45,10 @@ export function clusterServices(
   opts: pulumi.ComponentResourceOptions,
 ): ClusterServices {
   const { monitoring, logs, backup, samples } = cluster;
+  const common = { secrets, controlPlaneWorks: controlPlaneWorks(cluster), after };
   const storage = new Storage(
     `${name}-storage`,
-    { storage: cluster.storage, secrets, cephChart, nfsChart, after },
+    { ...common, storage: cluster.storage, cephChart, nfsChart },
     opts,
   );
   const afterStorage = [...after, ...storage.ready];
@@ -77,7 +79,7 @@ export function clusterServices(
       )
     : undefined;
   const logStack = logs.enabled ? new Logs(`${name}-logs`, { ...stackArgs, logs }, opts) : undefined;
-  const workloadBackup = backup && new WorkloadBackup(`${name}-backup`, { backup, secrets, after }, opts);
+  const workloadBackup = backup && new WorkloadBackup(`${name}-backup`, { ...common, backup }, opts);
   const samplesStack = anySample(samples)
     ? new Samples(
         `${name}-sample`,

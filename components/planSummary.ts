@@ -2,6 +2,7 @@ import { isAllowedCount, type Counted } from "./spec/hosts/allowedCounts";
 import { etcdHosts } from "./spec/hosts/etcdHosts";
 import { PROFILES } from "./spec/profiles";
 import type { ClusterSpec, HostSpec } from "./spec/types";
+import { workerNodes } from "./spec/hosts/roles";
 
 /** Summary of the cluster, which previews show and policies read. */
 export function planSummary(cluster: ClusterSpec): Record<string, unknown> {
@@ -15,7 +16,7 @@ export function planSummary(cluster: ClusterSpec): Record<string, unknown> {
     masters: members(hosts.masters),
     etcd: members(etcdHosts(cluster)),
     zones: [...new Set(all.flatMap(({ zone }) => zone ?? []))],
-    workers: hosts.workers.length,
+    workers: workerNodes(cluster).length,
     loadBalancers: hosts.loadBalancers.length,
     loadBalancerMode: loadBalancer.mode,
     defaultClass: storage.defaultClass,
@@ -33,7 +34,7 @@ function isReplacingHosts(cluster: ClusterSpec): boolean {
   const { hosts, loadBalancer } = cluster;
   return (
     isQuorumIncomplete(cluster) ||
-    isOff(cluster, "workers", hosts.workers) ||
+    isOff(cluster, "workers", workerNodes(cluster)) ||
     (loadBalancer.mode === "haproxy" && isOff(cluster, "loadBalancers", hosts.loadBalancers))
   );
 }

@@ -18,9 +18,12 @@ const program = new Command("lab")
 program
   .command("up", { isDefault: true })
   .description("build the cluster, or change it to the given hosts and parts")
+  .addOption(
+    new Option("--profile <profile>", "compact: three hosts that each have all roles").choices(["compact"]),
+  )
   .addOption(new Option("--topology <topology>", "where etcd runs").choices(["stacked", "external"]))
-  .option("--masters <n>", "masters", count)
-  .option("--workers <n>", "workers", count)
+  .option("--masters <n>", "control plane nodes", count)
+  .option("--workers <n>", "dedicated workers", count)
   .addOption(
     new Option("--cni <cni>", "pod network; calico needs --images and --charts").choices([
       "kube-router",

@@ -10,12 +10,14 @@ export type Part = (typeof PARTS)[number];
 
 /** The hosts and parts of the lab's cluster. */
 export interface Shape {
+  /** `compact`: the control plane nodes are workers and load balancers too, and `workers` counts further ones. By default each host has one role. */
+  readonly profile?: "compact" | undefined;
   readonly topology: Topology;
   readonly masters: number;
   /** Hosts of external etcd; 3 by default. */
   readonly etcd?: number;
   readonly workers: number;
-  /** 2 by default; the config allows no more at a time. */
+  /** Dedicated load balancers; 2 by default, none in profile compact. */
   readonly loadBalancers?: number;
   /** Parts that are left out; none by default. */
   readonly without?: readonly Part[];
@@ -32,7 +34,10 @@ export interface Shape {
 /** 3 etcd members, 3 masters, 3 workers and 2 load balancers, with all parts. */
 export const DEFAULT_SHAPE: Shape = { topology: "external", masters: 3, workers: 3 };
 
-/** The same hosts with the core only: pod network, DNS, local-path volumes and metrics-server. */
+/** Three hosts that each have all roles, with all parts. */
+export const COMPACT_SHAPE: Shape = { profile: "compact", topology: "stacked", masters: 3, workers: 0 };
+
+/** The default hosts with the core only: pod network, DNS, local-path volumes and metrics-server. */
 export const CORE_SHAPE = coreOf(DEFAULT_SHAPE);
 
 /** The same shape without {@link SERVICES}. */
@@ -48,23 +53,24 @@ export function withWebApp(shape: Shape): Shape {
 /** The default hosts and one more of each role, to replace others. */
 export const WITH_SPARES: Shape = { ...DEFAULT_SHAPE, etcd: 4, masters: 4, workers: 4, loadBalancers: 3 };
 
-/** The smallest profile that allows this number of workers. */
-export function profileOf({ workers }: Pick<Shape, "workers">): ProfileName {
-  return workers <= PROFILES.small.workers.max ? "small" : "medium";
+/** The shape's profile, or else the smallest with dedicated hosts that allows its number of workers. */
+export function profileOf({ profile, workers }: Pick<Shape, "profile" | "workers">): ProfileName {
+  return profile ?? (workers <= PROFILES.small.workers.max ? "small" : "medium");
 }
 
 /** A host of the lab's cluster; its address is as in the documentation's examples. */
 export interface ShapeHost {
   readonly name: string;
   readonly address: string;
-  readonly role: Role;
+  readonly role: Role | Role[];
   readonly zone?: string;
   readonly rack?: string;
 }
 
 /** The hosts of a shape, spread over three zones. */
 export function hostsOf(shape: Shape): ShapeHost[] {
-  const group = (role: Role, prefix: string, first: number, count: number): ShapeHost[] =>
+  const compact = shape.profile === "compact";
+  const group = (role: ShapeHost["role"], prefix: string, first: number, count: number): ShapeHost[] =>
     Array.from({ length: count }, (_, i) => ({
       name: `${prefix}${i + 1}`,
       address: `192.168.10.${first + i}`,
@@ -73,9 +79,9 @@ export function hostsOf(shape: Shape): ShapeHost[] {
     }));
   return [
     ...(shape.topology === "external" ? group("etcd", "e", 201, shape.etcd ?? 3) : []),
-    ...group("master", "m", 101, shape.masters),
+    ...group(compact ? ["master", "worker", "loadbalancer"] : "master", "m", 101, shape.masters),
     ...group("worker", "w", 111, shape.workers),
-    ...group("loadbalancer", "lb", 11, shape.loadBalancers ?? 2),
+    ...group("loadbalancer", "lb", 11, shape.loadBalancers ?? (compact ? 0 : 2)),
   ];
 }
 

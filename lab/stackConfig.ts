@@ -72,7 +72,7 @@ export async function writeStackConfig(lab: Lab, shape: Shape, bundle: string, f
 
 /** The parts of the cluster's config that tests and benchmarks change. */
 export interface Config {
-  hosts: { name: string; address: string; role: string; ssh: Record<string, unknown> }[];
+  hosts: { name: string; address: string; role: string | string[]; ssh: Record<string, unknown> }[];
   [key: string]: unknown;
 }
 

@@ -16,7 +16,7 @@ export async function status(lab: Lab): Promise<void> {
     console.log(
       [
         host.name.padEnd(6),
-        host.role.padEnd(13),
+        String(host.role).padEnd(13),
         host.address.padEnd(16),
         names.has(host.name) ? "up  " : "down",
         mib.padStart(9),

@@ -12,7 +12,7 @@ import { clearStaleLock } from "./lock";
 import { serveObjectStore } from "./objectStore";
 import { bundleWith, checkOwnFiles, takeCharts } from "./ownFiles";
 import { Progress } from "../ha/shared/progress";
-import { coreOf, DEFAULT_SHAPE, hostsOf, weightOf, type Shape } from "./labHosts";
+import { COMPACT_SHAPE, coreOf, DEFAULT_SHAPE, hostsOf, weightOf, type Shape } from "./labHosts";
 import { SSH_KEY, STORE_KEYS, writeKnownHosts, writeStackConfig } from "./stackConfig";
 import { fetchSources, getTools, installPackages, type Tools } from "./tools";
 import { traceTable } from "./trace";
@@ -48,7 +48,8 @@ export async function engineOf(lab: Lab): Promise<Engine> {
 
 /** Completes a shape with the lab's present values, or else the defaults. */
 async function completeShape(lab: Lab, wanted: Partial<Shape>): Promise<Shape> {
-  return { ...DEFAULT_SHAPE, ...(await readState(lab))?.shape, onlyWebApp: false, ...wanted };
+  const defaults = wanted.profile === "compact" ? COMPACT_SHAPE : DEFAULT_SHAPE;
+  return { ...defaults, ...(await readState(lab))?.shape, onlyWebApp: false, ...wanted };
 }
 
 /** Prepares tools, hosts, servers and the stack's config; gives the engine, ready for `pulumi up`. */
@@ -62,6 +63,8 @@ export async function prepare(lab: Lab, wanted: Partial<Shape>, progress: Progre
         "Next: npm run lab -- pulumi destroy --yes (or npm run lab -- down), then up again",
     );
   }
+  if (before && before.shape.profile !== shape.profile && (await storedResources(lab)).length > 0)
+    throw new Error("the present cluster's hosts have other roles. Next: npm run lab -- down, then up again");
   const [was = "kube-router", cni = "kube-router"] = [before?.shape.cni, shape.cni];
   if (before && was !== cni && (await storedResources(lab)).length > 0) {
     throw new Error(

@@ -1,4 +1,4 @@
-import { isAllowedCount, PAIR, type Counted } from "../components/spec/hosts/allowedCounts";
+import { allowedRange, isAllowedCount, type Counted } from "../components/spec/hosts/allowedCounts";
 import { formatRange, PROFILE_NAMES, PROFILES } from "../components/spec/profiles";
 import { quorum } from "../components/spec/quorum";
 import { at, listAt, textAt, type Planned, type Rule } from "./rule";
@@ -20,7 +20,7 @@ function isReplacingHosts(props: Planned["props"]): boolean {
 function wrongCount(props: Planned["props"], counted: Counted, count: number, noun: string): string[] {
   const profile = PROFILES[PROFILE_NAMES.find((name) => name === at(props, "profile")) ?? "small"];
   if (isAllowedCount(counted, count, profile, isReplacingHosts(props))) return [];
-  const range = counted === "loadBalancers" ? { min: PAIR, max: PAIR } : profile[counted];
+  const range = allowedRange(counted, profile);
   const odd = counted === "etcdMembers" && range.min < range.max ? ", and odd" : "";
   return [`has ${count} ${noun}: make it ${formatRange(range)}${odd}`];
 }
@@ -72,7 +72,7 @@ export const CLUSTER_RULES: readonly Rule[] = [
     name: "enough-hosts",
     level: "mandatory",
     description:
-      "A cluster has the workers of its profile and, with load balancers of its own, two of them; except while hosts are replaced.",
+      "A cluster has the workers of its profile and, with load balancers of its own, two or three of them; except while hosts are replaced.",
     judge: ofCluster((props) => [
       ...wrongCount(props, "workers", Number(at(props, "workers") ?? 0), "workers"),
       ...(at(props, "loadBalancerMode") === "haproxy"

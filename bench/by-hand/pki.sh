@@ -57,8 +57,8 @@ make_pki() {
   for host in "${workers[@]}"; do
     id=$(openssl rand -hex 3) secret=$(openssl rand -hex 8)
     join_token "$id" "$secret" >>"$hosts/${masters[0]}/root/by-hand/tokens.yaml"
-    sed -i "s|@token@|$id.$secret|" "$hosts/$host/run/ha-kubernetes/join.yaml"
-    discovery "$ca" "$id.$secret" >"$hosts/$host/run/ha-kubernetes/discovery.conf"
+    sed -i "s|@token@|$id.$secret|" "$hosts/$host/run/ha-kubernetes-join/join.yaml"
+    discovery "$ca" "$id.$secret" >"$hosts/$host/run/ha-kubernetes-join/discovery.conf"
   done
 }
 

@@ -3,7 +3,7 @@ import type { types } from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { daemonSet } from "../objects/daemonSet";
 import { configAnnotation } from "../objects/fingerprint";
-import { RESTRICTED, WORKERS_ONLY } from "../objects/pods";
+import { onWorkers, RESTRICTED } from "../objects/pods";
 import { VELERO_IMAGE } from "../spec/services";
 import { BACKUP_NAMESPACE, VELERO } from "../spec/wellKnown";
 import { NODE_AGENT as NAME } from "./names";
@@ -16,11 +16,12 @@ const LABELS = { "app.kubernetes.io/name": NAME, role: NAME };
 const CONFIG = { podResources: COPIER_RESOURCES };
 
 /**
- * Installs Velero's node agent on every worker. For each volume of a backup the agent starts a pod that copies the volume's files. Masters
+ * Installs Velero's node agent on every worker. For each volume of a backup the agent starts a pod that copies the volume's files. Other nodes
  * need no agent, as no pod with a volume runs there.
  */
 export function nodeAgent(
   name: string,
+  controlPlaneWorks: boolean,
   after: pulumi.Resource[],
   opts: pulumi.CustomResourceOptions,
 ): pulumi.Resource {
@@ -40,7 +41,7 @@ export function nodeAgent(
         "run-as-non-root": "only root can read the kubelet's folders",
       },
       podAnnotations: configAnnotation(CONFIG),
-      pod: POD,
+      pod: { ...POD, affinity: onWorkers(controlPlaneWorks) },
     },
     { ...opts, dependsOn: [config, ...after] },
   );
@@ -54,7 +55,6 @@ const POD: types.input.core.v1.PodSpec = {
   priorityClassName: "system-node-critical",
   // Tainted workers have volumes too.
   tolerations: [{ operator: "Exists" }],
-  affinity: WORKERS_ONLY,
   containers: [
     {
       name: NAME,

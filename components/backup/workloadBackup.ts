@@ -22,6 +22,8 @@ export interface WorkloadBackupArgs {
   backup: BackupSpec;
   /** Values of the secret config keys that `backup` names. */
   secrets?: NamedSecrets;
+  /** Whether control plane nodes with the label `node-role.kubernetes.io/worker` count as workers; false by default. */
+  controlPlaneWorks?: boolean;
   /** Resources to wait for: nodes on which Velero can run. */
   after?: pulumi.Resource[];
 }
@@ -54,7 +56,7 @@ export class WorkloadBackup extends pulumi.ComponentResource {
     const location = storageLocation(name, backup.s3, credentials, [kinds], child);
     const prerequisites = [kinds, password.secret, location];
     const velero = server(name, prerequisites, child);
-    const agent = nodeAgent(name, prerequisites, child);
+    const agent = nodeAgent(name, args.controlPlaneWorks ?? false, prerequisites, child);
     this.repositoryPassword = password.value;
     this.ready = [velero, schedule(name, backup, [velero, agent], child)];
     this.registerOutputs();

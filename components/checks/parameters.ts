@@ -8,6 +8,7 @@ import {
   MONITORING_NAMESPACE,
   NFS_NAMESPACE,
 } from "../spec/wellKnown";
+import { workerNodes } from "../spec/hosts/roles";
 
 /** Namespaces with the pods of the network; Calico's operator creates the last one. */
 const NETWORK_NAMESPACES: Record<Cni, readonly string[]> = {
@@ -29,8 +30,9 @@ const NETWORK_APPS: Record<Cni, readonly string[]> = {
 
 /** Parameters of pod-network.sh that describe this cluster. Services run on workers, so they don't wait for the masters' network. */
 export function networkParameters({ hosts, network, endpoint }: ClusterSpec): Record<string, string> {
+  const workers = workerNodes({ hosts });
   return {
-    nodes: (hosts.workers.length > 0 ? hosts.workers : hosts.masters).map(({ name }) => name).join(","),
+    nodes: (workers.length > 0 ? workers : hosts.masters).map(({ name }) => name).join(","),
     network: NETWORK_SETS[network.cni],
     apps: NETWORK_APPS[network.cni].join(","),
     endpoint: `${endpoint.address}:${endpoint.port}`,

@@ -14,6 +14,7 @@ import { ADMISSION, AUDIT_POLICY, AUTHENTICATION, encryptionConfig } from "./api
 import { APPROVER_UNIT, BOOTSTRAP_OBJECTS, COREDNS_PATCH, LEAVE_UNIT } from "./bootstrap";
 import { initConfig, masterJoinConfig } from "./kubeadm";
 import { ETCD_METRICS_PORT } from "../spec/wellKnown";
+import { hasRole, sharesApiPort } from "../spec/hosts/roles";
 
 /** Arguments of {@link ControlPlane}. */
 export interface ControlPlaneArgs {
@@ -70,6 +71,8 @@ export class ControlPlane extends HostGroup {
         parameters: {
           labels: nodeLabels(host),
           ...originParameters(cluster, host),
+          ...(hasRole(host, "worker") && { worker: "yes" }),
+          ...(sharesApiPort(cluster, host) && { own_address_only: "yes" }),
           ...certificates,
           ...backupParameters(cluster, host),
         },
@@ -95,6 +98,7 @@ function masterScript(name: string, cluster: ClusterSpec, parent: pulumi.Resourc
       variables: {
         ENDPOINT: `${cluster.endpoint.address}:${cluster.endpoint.port}`,
         PREFERRED_LB: cluster.loadBalancer.nopreempt ? "" : (cluster.hosts.loadBalancers[0]?.address ?? ""),
+        LOCAL_PATH: cluster.storage.localPath.folder,
         ETCD_FSYNC_P99_MS: String(cluster.etcd.fsyncP99Ms),
         ETCD_ENDPOINTS: etcdEndpoints(cluster).join(","),
         ...backupVariables(cluster),
@@ -131,6 +135,7 @@ function masterScript(name: string, cluster: ClusterSpec, parent: pulumi.Resourc
         join(scripts, "drain.sh"),
         join(scripts, "reboot.sh"),
         join(scripts, "removed-nodes.sh"),
+        join(scripts, "shared-host.sh"),
         join(scripts, "kubeadm.sh"),
         join(scripts, "master.sh"),
       ],
@@ -155,7 +160,9 @@ function newEncryptionKey(name: string, parent: pulumi.Resource): pulumi.Output<
 
 /** Names and addresses that a node must not have in its certificate, one per line, and the service network. */
 function reservedWords({ endpoint, hosts, controlPlane, network }: ClusterSpec): string {
-  const others = [...hosts.loadBalancers, ...hosts.etcd].flatMap(({ name, address }) => [name, address]);
+  const others = [...hosts.loadBalancers, ...hosts.etcd]
+    .filter((host) => !hasRole(host, "master", "worker"))
+    .flatMap(({ name, address }) => [name, address]);
   const words = [endpoint.address, endpoint.dnsName, ...controlPlane.extraSans, ...others];
   return [...words, `services ${network.serviceCidr}`].join("\n");
 }

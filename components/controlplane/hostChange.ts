@@ -3,6 +3,7 @@ import { quorum } from "../spec/quorum";
 import type { ClusterSpec, HostSpec } from "../spec/types";
 import type { ClusterFacts } from "./clusterFacts";
 import { hasQuorum, planMembers, type MemberChange, type MemberPlan, type Voter } from "./memberSteps";
+import { allHosts, hasRole } from "../spec/hosts/roles";
 
 /** Hosts by which the config differs from the living cluster. */
 export interface HostChange {
@@ -14,7 +15,7 @@ export interface HostChange {
 
 /** Compares the hosts of an earlier `up` with the config; undefined if they are the same. */
 export function hostChange(before: readonly HostSpec[], cluster: ClusterSpec): HostChange | undefined {
-  const now = Object.values(cluster.hosts).flat();
+  const now = allHosts(cluster);
   const without = (hosts: readonly HostSpec[], others: readonly HostSpec[]) => {
     const known = new Set(names(others));
     return hosts.filter(({ name }) => !known.has(name));
@@ -35,8 +36,8 @@ export function remainingBalancer(
   cluster: ClusterSpec,
   { joining, leaving }: HostChange,
 ): HostSpec | undefined {
-  if (!leaving.some(({ role }) => role === "loadbalancer")) return undefined;
-  return cluster.hosts.loadBalancers.find((host) => !joining.includes(host));
+  if (!leaving.some((host) => hasRole(host, "loadbalancer"))) return undefined;
+  return cluster.hosts.loadBalancers.find(({ name }) => !names(joining).includes(name));
 }
 
 /** Those of the hosts that have a member of etcd. */

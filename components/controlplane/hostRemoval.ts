@@ -8,6 +8,7 @@ import { fingerprint } from "../objects/fingerprint";
 import { etcdHosts } from "../spec/hosts/etcdHosts";
 import { oldestMaster } from "../spec/hosts/origins";
 import type { ClusterSpec } from "../spec/types";
+import { onceEach } from "../spec/hosts/roles";
 
 /** Arguments of {@link HostRemoval}. */
 export interface HostRemovalArgs {
@@ -56,7 +57,7 @@ export class HostRemoval extends pulumi.ComponentResource {
     const nodes = names([...hosts.masters, ...hosts.workers]);
     const declared = {
       members: members.map(({ address }) => address).join(","),
-      lost: names(lostHosts),
+      lost: names(onceEach(lostHosts)),
     };
     // A phase that fails keeps its old inputs in the state. This id is saved before, so the phase also runs when the operator takes the edit back.
     const edit = new random.RandomString(

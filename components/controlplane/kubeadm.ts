@@ -3,11 +3,15 @@ import { etcdEndpoints } from "../etcd/config";
 import { ETCD_IMAGE_REPOSITORY } from "../spec/artifacts";
 import type { ClusterSpec } from "../spec/types";
 import { API_SERVER_PORT, ETCD_METRICS_PORT } from "../spec/wellKnown";
+import { sharesApiPort } from "../spec/hosts/roles";
 
 const PKI = "/etc/kubernetes/pki";
 
 /** Folder of this package's files for the API server. */
 const API_FILES = "/etc/kubernetes/ha";
+
+/** Changes of the static pods on one host: see shared-host.sh. */
+const PATCHES = { directory: `${API_FILES}/patches` };
 
 /**
  * Leader election of controller-manager and scheduler, with the defaults of Kubernetes: 15 s lease, renewed within 10 s, tried every 2 s.
@@ -34,6 +38,7 @@ export function initConfig(cluster: ClusterSpec): string {
       ...kubeadm("InitConfiguration"),
       localAPIEndpoint: { advertiseAddress: "@address@", bindPort: API_SERVER_PORT },
       timeouts: INIT_TIMEOUTS,
+      patches: PATCHES,
       nodeRegistration: nodeRegistration(cluster, "master"),
       // kubeadm always creates a token. The script deletes it right after `kubeadm init`.
       bootstrapTokens: [{ ttl: "15m0s" }],
@@ -50,6 +55,7 @@ export function masterJoinConfig(cluster: ClusterSpec): string {
     ...kubeadm("JoinConfiguration"),
     discovery: { file: { kubeConfigPath: "/etc/kubernetes/admin.conf" } },
     timeouts: JOIN_TIMEOUTS,
+    patches: PATCHES,
     controlPlane: { localAPIEndpoint: { advertiseAddress: "@address@", bindPort: API_SERVER_PORT } },
     nodeRegistration: nodeRegistration(cluster, "master"),
   });
@@ -60,7 +66,7 @@ export function workerJoinConfig(cluster: ClusterSpec): string {
   return documents({
     ...kubeadm("JoinConfiguration"),
     discovery: {
-      file: { kubeConfigPath: "/run/ha-kubernetes/discovery.conf" },
+      file: { kubeConfigPath: "/run/ha-kubernetes-join/discovery.conf" },
       tlsBootstrapToken: "@token@",
     },
     nodeRegistration: nodeRegistration(cluster, "worker"),
@@ -221,16 +227,18 @@ function nodeRegistration(cluster: ClusterSpec, role: "master" | "worker") {
 
 /**
  * Checks of kubeadm whose errors are ignored: those of the config and, on masters with stacked etcd, the check for an empty data folder, as a
- * disk with ext4 has the folder "lost+found". `preflight_etcd` refuses the data of an earlier member.
+ * disk with ext4 has the folder "lost+found". `preflight_etcd` refuses the data of an earlier member. Likewise for the API's port where HAProxy
+ * has it on the VIP.
  */
-function ignoredPreflightErrors(
-  { ignorePreflightErrors: given, topology }: ClusterSpec,
-  role: "master" | "worker",
-): readonly string[] {
+function ignoredPreflightErrors(cluster: ClusterSpec, role: "master" | "worker"): readonly string[] {
+  const { ignorePreflightErrors: given, topology, hosts } = cluster;
   // kubeadm accepts no other name together with "all".
-  const all = given.some((name) => name.toLowerCase() === "all");
-  const hasEtcd = role === "master" && topology === "stacked";
-  return hasEtcd && !all ? [...given, "DirAvailable--var-lib-etcd"] : given;
+  if (role === "worker" || given.some((name) => name.toLowerCase() === "all")) return given;
+  return [
+    ...given,
+    ...(topology === "stacked" ? ["DirAvailable--var-lib-etcd"] : []),
+    ...(hosts.masters.some((host) => sharesApiPort(cluster, host)) ? [`Port-${API_SERVER_PORT}`] : []),
+  ];
 }
 
 function kubeletConfig(cluster: ClusterSpec) {

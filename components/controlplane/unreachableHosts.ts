@@ -4,6 +4,7 @@ import { oldestMaster } from "../spec/hosts/origins";
 import type { ClusterSpec, HostSpec } from "../spec/types";
 import { hostChange } from "./hostChange";
 import { plainKey } from "./previewHosts";
+import { onceEach } from "../spec/hosts/roles";
 
 /**
  * Warns of dead hosts that `pulumi up` needs, and names the cure, which Pulumi's own error does not. They are the oldest master, where the checks
@@ -58,7 +59,7 @@ export async function unreachableHosts(
 function returnedHosts({ hosts, lostHosts }: ClusterSpec, key: string | undefined): Promise<string[]>[] {
   // A new host may have the address of a lost one.
   const taken = new Set(Object.values(hosts).flatMap((list) => list.map(({ address }) => address)));
-  return lostHosts
+  return onceEach(lostHosts)
     .filter(({ address }) => !taken.has(address))
     .map(async (host) => {
       if (!(await answers(host, key, false))) return [];

@@ -28,6 +28,7 @@ export interface Profile extends sizes.Profile {
 
 /** Sizes of each profile. */
 export const PROFILES: Record<sizes.ProfileName, Profile> = {
+  compact: withDefaults("compact"),
   small: withDefaults("small"),
   medium: withDefaults("medium"),
   large: withDefaults("large"),

@@ -12,8 +12,8 @@ export interface GroupArgs {
   lost?: readonly HostSpec[];
   /** Private ssh key; absent: the agent of SSH_AUTH_SOCK. */
   privateKey?: pulumi.Input<string>;
-  /** Script of the hosts' role. */
-  script: RoleScript;
+  /** Script of the hosts' role, or a function that gives each host's. */
+  script: RoleScript | ((host: HostSpec) => RoleScript);
   /** Order in which the hosts run phase `apply`. */
   rollout: Rollout;
   /** Resources that must be ready before any host's phase `apply`; none by default. */
@@ -51,7 +51,11 @@ export abstract class HostGroup extends pulumi.ComponentResource {
     const remoteHost = (host: HostSpec) =>
       new RemoteHost(
         `${name}-${host.name}`,
-        { host, privateKey: args.privateKey, script: args.script },
+        {
+          host,
+          privateKey: args.privateKey,
+          script: typeof args.script === "function" ? args.script(host) : args.script,
+        },
         { parent: this },
       );
     const { stage: formerStage, apply: formerApply } = args.formerNames ?? {};

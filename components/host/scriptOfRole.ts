@@ -1,16 +1,20 @@
 import { join } from "node:path";
 import type * as pulumi from "@pulumi/pulumi";
 import { artifactBase, artifactManifest } from "../spec/artifacts";
+import { controlPlaneWorks } from "../spec/hosts/roles";
 import { FORMAT } from "../spec/record/record";
 import type { ClusterSpec, Role } from "../spec/types";
-import { FIREWALL_RULES } from "./firewall";
+import { firewallPath } from "./firewall";
 import { metricsFiles } from "./metrics";
 import { RoleScript } from "./roleScript";
 import { shellFile } from "./script";
+import { ownName } from "./sharedHost";
 
 /** Parts of a script that only one role has. */
 export interface RoleArgs {
   role: Role;
+  /** Whether the hosts have another role too, whose script does their metrics; false by default. */
+  secondRole?: boolean;
   variables?: Record<string, string>;
   files?: Record<string, string>;
   /** Paths of the role's shell files, in their order. */
@@ -42,6 +46,8 @@ export function scriptOfRole(
   parent: pulumi.Resource,
 ): RoleScript {
   const manifest = artifactManifest(cluster);
+  const roles: Role[] =
+    args.role === "master" && controlPlaneWorks(cluster) ? ["master", "worker"] : [args.role];
   return new RoleScript(
     name,
     {
@@ -51,15 +57,16 @@ export function scriptOfRole(
         MACHINE: MACHINE[cluster.architecture],
         ARTIFACT_BASE: artifactBase(cluster.artifacts),
         MANIFEST_SHA256: cluster.artifacts.manifestSha256 ?? "",
-        FIREWALL_RULES,
+        FIREWALL_RULES: firewallPath(args.secondRole),
+        OWN_NAME: ownName(args.secondRole ?? false),
         ...args.variables,
       },
       files: {
         artifacts: manifest.binaries[args.role]
           .map(({ name, path, sha256, members }) => [name, path, sha256 ?? "-", ...members].join(" "))
           .join("\n"),
-        images: manifest.images[args.role].join("\n"),
-        ...metricsFiles(cluster, args.role),
+        images: [...new Set(roles.flatMap((role) => manifest.images[role]))].join("\n"),
+        ...(args.secondRole !== true && metricsFiles(cluster, args.role)),
         ...args.files,
       },
       shell: [LIBRARY, ...COMMON, ...args.shell].map(shellFile),

@@ -38,6 +38,8 @@ export interface HaproxyArgs {
   readonly port?: number;
   /** DNS name in every API server's certificate, as HAProxy can't verify an address. */
   readonly dnsName: string;
+  /** Whether an API server has that port on the host's own address; false by default. */
+  readonly vipOnly?: boolean;
 }
 
 /**
@@ -108,7 +110,7 @@ defaults
   srvtcpka-cnt 3
 
 frontend api
-  bind @address@:${port},${vip}:${port} transparent
+  bind ${args.vipOnly === true ? "" : `@address@:${port},`}${vip}:${port} transparent
   maxconn ${MAX_CONNECTIONS}
   default_backend apiservers
 

@@ -35,15 +35,16 @@ export interface KeepalivedArgs {
 const PREEMPT_DELAY = 5;
 
 /**
- * Priority of the host at this position in the pair: 100, 90. The higher one gets the VIP; the size of the difference has no effect, as no
- * check has a weight.
+ * Priority of the host at this position: 100, 90, 40, 30. The highest gets the VIP. When its owner fails, each host waits longer by the share
+ * of an advert's interval that its priority lacks of 256 (RFC 9568, Skew_Time). The gap of 50 makes the third wait 50 ms more than the second,
+ * so that they don't both take the VIP.
  */
 export function vrrpPriority(index: number): number {
-  return 100 - 10 * index;
+  return (index < 2 ? 100 : 60) - 10 * index;
 }
 
 /**
- * Successful checks, one per second, after which the host at this position may have the VIP: 2, 4. When the API comes up, the preferred host so
+ * Successful checks, one per second, after which the host at this position may have the VIP: 2, 4, 6. When the API comes up, the preferred host so
  * gets the VIP first. Otherwise it would take it over from its peer some seconds later, which cuts all connections.
  */
 export function checksBeforeVip(index: number): number {

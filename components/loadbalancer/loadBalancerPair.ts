@@ -13,11 +13,12 @@ import {
   type RoleScript,
 } from "../host";
 import type { ScrapeTarget } from "../spec/scrapeTarget";
-import type { ClusterSpec, HostSpec } from "../spec/types";
+import type { ClusterSpec, HostSpec, Role } from "../spec/types";
 import { haproxyConfig, LB_PATHS, STATS_PORT } from "./haproxy";
 import { checksBeforeVip, keepalivedConfig, KEEPALIVED_PATHS, VRRP_RULES, vrrpPriority } from "./keepalived";
 import { HAPROXY_DROP_IN, KEEPALIVED_DROP_IN, RUNTIME_FOLDER } from "./units";
 import { NODE_EXPORTER_PORT } from "../spec/wellKnown";
+import { mainRole, onceEach, sharesApiPort } from "../spec/hosts/roles";
 
 /** Arguments of {@link LoadBalancerPair}. */
 export interface LoadBalancerPairArgs {
@@ -36,7 +37,7 @@ export interface LoadBalancerPairArgs {
   changeAfter?: Resources;
 }
 
-/** HAProxy and Keepalived on two hosts that share a VIP. Builds nothing if `loadBalancer.mode` is "external". */
+/** HAProxy and Keepalived on two or three hosts that share a VIP. Builds nothing if `loadBalancer.mode` is "external". */
 export class LoadBalancerPair extends HostGroup {
   /** Address of the API, as a URL. */
   readonly endpoint: string;
@@ -56,7 +57,7 @@ export class LoadBalancerPair extends HostGroup {
     const members = loadBalancer.mode === "haproxy" ? hosts.loadBalancers : [];
     this.scrapeTargets = [
       ...(members.length > 0 ? [{ job: "haproxy", at: hostTargets(members, STATS_PORT) }] : []),
-      ...hostExporters(args.cluster, members),
+      ...hostExporters(args.cluster, onceEach(members)),
     ];
     this.ready = [];
     this.changed = [];
@@ -93,7 +94,7 @@ export class LoadBalancerPair extends HostGroup {
       hosts: loadBalancers.toReversed(),
       lost: args.cluster.lostHosts.filter(({ role }) => role === "loadbalancer"),
       privateKey: args.privateKey,
-      script: pairScript(`${name}-script`, args.cluster, this),
+      script: scriptsOf(`${name}-script`, args.cluster, this),
       rollout: { order: "one by one" },
       ...(args.changeAfter && { after: args.changeAfter }),
       formerNames: { stage: "prepare", apply: "install" },
@@ -103,14 +104,33 @@ export class LoadBalancerPair extends HostGroup {
   }
 }
 
-function pairScript(name: string, cluster: ClusterSpec, parent: pulumi.Resource): RoleScript {
+/** The script of a host. Hosts with the same main role share one. */
+function scriptsOf(
+  name: string,
+  cluster: ClusterSpec,
+  parent: pulumi.Resource,
+): (host: HostSpec) => RoleScript {
+  const scripts = new Map<Role, RoleScript>();
+  return (host) => {
+    const main = mainRole(host);
+    const script =
+      scripts.get(main) ??
+      scriptFor(main === "loadbalancer" ? name : `${name}-beside-${main}`, cluster, host, parent);
+    scripts.set(main, script);
+    return script;
+  };
+}
+
+function scriptFor(name: string, cluster: ClusterSpec, host: HostSpec, parent: pulumi.Resource): RoleScript {
   const { endpoint, loadBalancer, hosts } = cluster;
+  const secondRole = mainRole(host) !== "loadbalancer";
   const scripts = join(__dirname, "scripts");
   return scriptOfRole(
     name,
     cluster,
     {
       role: "loadbalancer",
+      secondRole,
       variables: {
         LB_VIP: endpoint.address,
         LB_PORT: String(endpoint.port),
@@ -130,11 +150,16 @@ function pairScript(name: string, cluster: ClusterSpec, parent: pulumi.Resource)
           masters: hosts.masters,
           port: endpoint.port,
           dnsName: endpoint.dnsName,
+          vipOnly: sharesApiPort(cluster, host),
         }),
         "haproxy.conf": HAPROXY_DROP_IN,
         "keepalived.conf": keepalivedConfig({ vip: endpoint.address, loadBalancer }),
         "keepalived.conf.d": KEEPALIVED_DROP_IN,
-        ...firewallFiles(cluster, { ports: [STATS_PORT, NODE_EXPORTER_PORT], rules: VRRP_RULES }),
+        ...firewallFiles(cluster, {
+          ports: secondRole ? [STATS_PORT] : [STATS_PORT, NODE_EXPORTER_PORT],
+          rules: VRRP_RULES,
+          secondRole,
+        }),
         "tmpfiles.conf": RUNTIME_FOLDER,
         "live.sh": shellFile(join(scripts, "live.sh")),
         "notify.sh": shellFile(join(scripts, "notify.sh")),

@@ -14,7 +14,7 @@ export const CALICO_METRICS_PORTS = { node: 9091, typha: 9093 } as const;
 const BLOCK_SIZE = 26;
 
 /** Replicas of Calico's API server: 2, the operator's default. The large profile has 3, as an update takes a tenth of its nodes at once. */
-const CONTROL_PLANE_REPLICAS: Record<ProfileName, number> = { small: 2, medium: 2, large: 3 };
+const CONTROL_PLANE_REPLICAS: Record<ProfileName, number> = { compact: 2, small: 2, medium: 2, large: 3 };
 
 /**
  * Values of the chart tigera-operator for a cluster: those that differ from its defaults, or matter here. The replicas of Typha can't be set,

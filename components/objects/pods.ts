@@ -69,7 +69,7 @@ export const LIVENESS = { periodSeconds: 10, timeoutSeconds: 5, failureThreshold
  */
 export const READINESS = { timeoutSeconds: 5 };
 
-/** Affinity that keeps pods off the masters, also pods that tolerate every taint. */
+/** Affinity that keeps pods off the control plane nodes, also pods that tolerate every taint. */
 export const WORKERS_ONLY = {
   nodeAffinity: {
     requiredDuringSchedulingIgnoredDuringExecution: {
@@ -83,3 +83,13 @@ export const WORKERS_ONLY = {
     },
   },
 };
+
+/** {@link WORKERS_ONLY}, widened to the control plane nodes that are workers too if the cluster has any. */
+export function onWorkers(controlPlaneWorks: boolean): Pick<types.input.core.v1.Affinity, "nodeAffinity"> {
+  if (!controlPlaneWorks) return WORKERS_ONLY;
+  const nodeSelectorTerms = [
+    ...WORKERS_ONLY.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms,
+    { matchExpressions: [{ key: "node-role.kubernetes.io/worker", operator: "Exists" }] },
+  ];
+  return { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
+}

@@ -108,7 +108,7 @@ export const SETTINGS: readonly Setting[] = [
   setting(
     "profile",
     "by up",
-    "between small and medium, while the control plane keeps its old values; to or from large: never",
+    "between compact, small and medium, while the control plane keeps its old values; to or from large: never",
   ),
   setting("etcd.quotaGiB", "on new clusters", `${KUBEADM}, if etcd is stacked`, [
     "etcd.quotaGiB",

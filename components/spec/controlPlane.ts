@@ -15,6 +15,7 @@ const NODE_GRACE = { nodeMonitorGraceSeconds: 50 };
 /** Defaults of each profile; `podEvictionSeconds`: how long a pod tolerates a NotReady or unreachable node. */
 export const CONTROL_PLANE = {
   // Few workers carry everything, so the pods of a dead worker are replaced after about two minutes; upstream's 300 s is for large clusters.
+  compact: { ...REQUESTS, ...NODE_GRACE, podEvictionSeconds: 60 },
   small: { ...REQUESTS, ...NODE_GRACE, podEvictionSeconds: 60 },
   // Between the 60 s of small and upstream's 300 s: a rebooting worker is back within two minutes.
   medium: { ...REQUESTS, ...NODE_GRACE, podEvictionSeconds: 120 },
@@ -60,6 +61,7 @@ export interface NodeSpec {
 /** Settings of the nodes in each profile. */
 export const NODE_SETTINGS: Record<ProfileName, NodeSpec> = {
   // All at once: 10 joins are far from the 300 at which the API gave up (kubeadm#3181).
+  compact: { maxPods: MAX_PODS, joinConcurrency: 10 },
   small: { maxPods: MAX_PODS, joinConcurrency: 10 },
   // k0sctl's figure for hosts at once is 30 (cmd/flags.go); images come from one place, so somewhat fewer.
   medium: { maxPods: MAX_PODS, joinConcurrency: 20 },

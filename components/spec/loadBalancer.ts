@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { isAllowedCount, PAIR } from "./hosts/allowedCounts";
+import { isAllowedCount, LOAD_BALANCERS } from "./hosts/allowedCounts";
 import type { HostSpec } from "./hosts/hosts";
-import { PROFILES } from "./profiles";
+import { formatRange, PROFILES } from "./profiles";
 import type { RecordedHost } from "./record/record";
 import { hostsOf, onHosts, plural, type RuleProblem } from "./rules";
 import type { ClusterConfig } from "./schema";
@@ -14,7 +14,9 @@ export const loadBalancerSchema = z
       .enum(["haproxy", "external"])
       .default("haproxy")
       .meta(
-        about("`haproxy`: two hosts with HAProxy and Keepalived; `external`: one that you already have."),
+        about(
+          "`haproxy`: two or three hosts with HAProxy and Keepalived; `external`: one that you already have.",
+        ),
       ),
     virtualRouterId: z
       .int()
@@ -39,27 +41,30 @@ export const loadBalancerSchema = z
       .meta(about("Leave the VIP where it is when the preferred host is back.")),
   })
   .prefault({})
-  .meta(about("The pair of load balancers."));
+  .meta(about("The load balancers."));
 
 /** Settings of the load balancers. */
 export type LoadBalancerSpec = DeepReadonly<z.output<typeof loadBalancerSchema>>;
 
-/** Mode haproxy needs two hosts with role loadbalancer, mode external none. */
+/** Mode haproxy needs two or three hosts with role loadbalancer, mode external none. */
 export function* loadBalancerRule(config: ClusterConfig, living: boolean): Generator<RuleProblem> {
   const count = hostsOf(config, "loadbalancer").length;
   const seen = plural(count, "load balancer");
+  const { min, max } = LOAD_BALANCERS;
+  const allowed = isAllowedCount("loadBalancers", count, PROFILES[config.profile], living);
   if (config.loadBalancer.mode === "external") {
-    const cure = "delete these hosts, or write loadBalancer.mode: haproxy";
+    const cure = "take that role from the hosts, or write loadBalancer.mode: haproxy";
     if (count > 0) yield onHosts("error", seen, "although loadBalancer.mode is external", cure);
   } else if (count === 0 && living) {
     const cure = "keep one until `pulumi up` has built another one";
     yield onHosts("error", seen, "would leave the API without its address", cure);
-  } else if (count < PAIR && isAllowedCount("loadBalancers", count, PROFILES[config.profile], living)) {
+  } else if (count < min && allowed) {
     yield onHosts("warning", seen, "has no partner: its loss takes the API away", "add 1 load balancer soon");
-  } else if (count !== PAIR) {
+  } else if (count < min || count > max) {
     const external = "write loadBalancer.mode: external for one that you already have";
-    const cure = count > 2 ? `delete ${count - 2}` : `add ${2 - count}, or ${external}`;
-    yield onHosts("error", seen, "where loadBalancer.mode haproxy has a pair of 2", cure);
+    const cure = count > max ? `delete ${count - max}` : `add ${min - count}, or ${external}`;
+    const message = `where loadBalancer.mode haproxy has ${formatRange(LOAD_BALANCERS)}`;
+    yield onHosts(allowed ? "warning" : "error", seen, message, cure);
   }
 }
 
@@ -69,7 +74,9 @@ export function* loadBalancerRule(config: ClusterConfig, living: boolean): Gener
  */
 export function preferredFirst(hosts: readonly HostSpec[], before: readonly RecordedHost[]): HostSpec[] {
   const age = (host: HostSpec) =>
-    before.findIndex(({ name, address }) => name === host.name && address === host.address);
+    before.findIndex(
+      ({ name, address, role }) => name === host.name && address === host.address && role === host.role,
+    );
   const old = hosts.filter((host) => age(host) >= 0).sort((a, b) => age(a) - age(b));
   return [...old, ...hosts.filter((host) => age(host) < 0)];
 }

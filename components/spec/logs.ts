@@ -11,6 +11,7 @@ import { fitsVolume, needsVolumes } from "./volumes";
  * Defaults of each profile. Volumes are sized for 500 MiB of lines per node and day, compressed to a tenth, times two as a reserve.
  */
 export const LOGS_DEFAULTS: Record<ProfileName, { volumeGiB: number; memoryGiB: number }> = {
+  compact: { volumeGiB: 20, memoryGiB: 1 },
   small: { volumeGiB: 20, memoryGiB: 1 },
   medium: { volumeGiB: 80, memoryGiB: 4 },
   large: { volumeGiB: 700, memoryGiB: 16 },

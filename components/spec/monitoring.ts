@@ -15,6 +15,7 @@ export const MONITORING_DEFAULTS: Record<
   { scrapeIntervalSeconds: number; volumeGiB: number; memoryGiB: number }
 > = {
   // An alert with "for: 1m" sees four samples, and at this size they cost nothing.
+  compact: { scrapeIntervalSeconds: 15, volumeGiB: 40, memoryGiB: 2 },
   small: { scrapeIntervalSeconds: 15, volumeGiB: 40, memoryGiB: 2 },
   // An alert with "for: 1m" sees two samples (kube-prometheus' own default is 30 s too).
   medium: { scrapeIntervalSeconds: 30, volumeGiB: 60, memoryGiB: 6 },

@@ -29,7 +29,12 @@ const DEFAULT_ENCAPSULATION = { calico: "VXLANCrossSubnet", "kube-router": "IPIP
  * Bits of each node's part of the pod network. /24, kube-controller-manager's default: 256 nodes of 254 addresses. /25: 512 nodes of
  * 126 addresses, so that the 505 nodes of the large profile fit the default pod network, and 110 pods fit a node.
  */
-export const NODE_CIDR_MASK_SIZE: Record<ProfileName, number> = { small: 24, medium: 24, large: 25 };
+export const NODE_CIDR_MASK_SIZE: Record<ProfileName, number> = {
+  compact: 24,
+  small: 24,
+  medium: 24,
+  large: 25,
+};
 
 /** Section `network`. */
 export const networkSchema = z

@@ -6,7 +6,7 @@ import { controlPlaneSpec, NODE_SETTINGS } from "./controlPlane";
 import { endpointRule } from "./endpoint";
 import { etcdSpec } from "./etcd";
 import { etcdBackupRules } from "./etcdBackup";
-import { hostRules, hostSpec } from "./hosts/hosts";
+import { hostRules, hostSpecs } from "./hosts/hosts";
 import { originsOf } from "./hosts/origins";
 import { loadBalancerRule, preferredFirst } from "./loadBalancer";
 import { logsRules, logsSpec } from "./logs";
@@ -16,7 +16,7 @@ import { caFingerprints, type OwnCas } from "./ownCas";
 import { ConfigError } from "./problems";
 import { readRecord, type BuiltWith } from "./record/builtWith";
 import type { ClusterRecord } from "./record/record";
-import { applyRules, hostsOf, topologyOf, type Rule } from "./rules";
+import { applyRules, topologyOf, type Rule } from "./rules";
 import { samplesRules, samplesSpec } from "./samples";
 import { clusterSchema, servicesSchema, type ClusterConfig, type ServicesConfig } from "./schema";
 import { readConfig } from "./schemaErrors";
@@ -113,7 +113,8 @@ function complete(
   const { name, profile, architecture, endpoint, loadBalancer, ignorePreflightErrors, ssh } = config;
   const versions = versionsFor(config.kubernetesVersion);
   if (versions === undefined) return undefined;
-  const byRole = (role: Role) => hostsOf(config, role).map((host) => hostSpec(host, ssh));
+  const listed = config.hosts.flatMap((host) => hostSpecs(host, ssh));
+  const byRole = (role: Role) => listed.filter((host) => host.role === role && host.lost !== true);
   const [etcd, masters, before] = [byRole("etcd"), byRole("master"), record?.hosts ?? []];
   return {
     name,
@@ -141,7 +142,7 @@ function complete(
     living: record !== undefined,
     ...(record?.format !== undefined && { recordFormat: record.format }),
     origins: originsOf([etcd, masters], before),
-    lostHosts: config.hosts.filter(({ lost }) => lost === true).map((host) => hostSpec(host, ssh)),
+    lostHosts: listed.filter(({ lost }) => lost === true),
   };
 }
 

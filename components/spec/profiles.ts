@@ -1,5 +1,5 @@
 /** Names of all profiles, smallest first. */
-export const PROFILE_NAMES = ["small", "medium", "large"] as const;
+export const PROFILE_NAMES = ["compact", "small", "medium", "large"] as const;
 
 /** Named, checked sets of defaults for a range of cluster sizes. */
 export type ProfileName = (typeof PROFILE_NAMES)[number];
@@ -23,6 +23,7 @@ export function formatRange({ min, max }: Range): string {
 /** Sizes of the clusters that a profile is made for. Its defaults are in the files of the config's sections. */
 export interface Profile {
   readonly masters: Range;
+  /** Hosts with the role worker, control plane nodes among them. */
   readonly workers: Range;
   /** Members of etcd; with stacked topology they are the masters. */
   readonly etcdMembers: Range;
@@ -34,6 +35,13 @@ export interface Profile {
 
 /** Sizes of each profile. */
 export const PROFILES: Record<ProfileName, Profile> = {
+  compact: {
+    masters: { min: 3, max: 3 },
+    workers: { min: 1, max: 10 },
+    etcdMembers: { min: 3, max: 3 },
+    topologies: ["stacked"],
+    redundancy: 1,
+  },
   small: {
     masters: { min: 3, max: 3 },
     workers: { min: 3, max: 10 },

@@ -59,13 +59,13 @@ export function topologyOf({ topology, profile }: ClusterConfig): Topology {
 }
 
 /** Hosts of a role, without those that are lost. */
-export function hostsOf({ hosts }: ClusterConfig, role: HostConfig["role"]): HostConfig[] {
-  return hosts.filter((host) => host.role === role && host.lost !== true);
+export function hostsOf({ hosts }: ClusterConfig, role: HostConfig["role"][number]): HostConfig[] {
+  return hosts.filter((host) => host.role.includes(role) && host.lost !== true);
 }
 
 /** Number of Kubernetes nodes: masters and workers. */
 export function nodeCount(config: ClusterConfig): number {
-  return hostsOf(config, "master").length + hostsOf(config, "worker").length;
+  return new Set([...hostsOf(config, "master"), ...hostsOf(config, "worker")]).size;
 }
 
 /** Warns of fewer workers than replicas that each need a worker of their own. An error would keep a dead worker in the cluster. */

@@ -48,7 +48,7 @@ export type {
   Versions,
 };
 
-/** Role of a host; it has only one. */
+/** Role of a host. */
 export type Role = HostSpec["role"];
 
 /** How one machine is reached by ssh. */
@@ -94,7 +94,7 @@ export interface ClusterSpec {
   readonly ignorePreflightErrors: readonly string[];
   /**
    * Members in their order in the config, but the preferred load balancer first; with stacked topology `etcd` is empty and the masters hold the
-   * members.
+   * members. A load balancer with another role is in two lists; a control plane node that is a worker too is only in `masters`.
    */
   readonly hosts: {
     readonly etcd: readonly HostSpec[];
@@ -108,7 +108,7 @@ export interface ClusterSpec {
   readonly recordFormat?: number;
   /** How each master and each host of etcd came into the cluster. */
   readonly origins: Origins;
-  /** Hosts that are dead for good; `hosts` leaves them out. */
+  /** Hosts that are dead for good; `hosts` leaves them out. Each is here once for every list that had it. */
   readonly lostHosts: readonly HostSpec[];
   /** Settings that are allowed but unwise, for the operator to read. */
   readonly warnings: readonly Problem[];

@@ -19,6 +19,8 @@ export interface StorageArgs {
   cephChart?: ChartFile;
   /** Chart of the NFS CSI driver on this machine; default: the file that `ha charts` downloads. */
   nfsChart?: ChartFile;
+  /** Whether control plane nodes with the label `node-role.kubernetes.io/worker` count as workers; false by default. */
+  controlPlaneWorks?: boolean;
   /** Resources to wait for: nodes on which the provisioners can run. */
   after?: pulumi.Resource[];
 }
@@ -30,12 +32,12 @@ export class Storage extends pulumi.ComponentResource {
 
   constructor(name: string, args: StorageArgs, opts?: pulumi.ComponentResourceOptions) {
     super("ha-kubernetes:index:Storage", name, {}, opts);
-    const { storage, secrets, cephChart, nfsChart, after = [] } = args;
+    const { storage, secrets, cephChart, nfsChart, controlPlaneWorks = false, after = [] } = args;
     const child = objectOptions(this, opts);
     this.ready = [
       ...(storage.ceph ? ceph(name, { ceph: storage.ceph, secrets, chart: cephChart, after }, child) : []),
       ...(storage.localPath.enabled ? localPath(name, storage.localPath.folder, after, child) : []),
-      ...(storage.nfs ? nfs(name, nfsChart, after, child) : []),
+      ...(storage.nfs ? nfs(name, { chart: nfsChart, controlPlaneWorks, after }, child) : []),
       ...makeClasses(name, storage, child),
     ];
     this.registerOutputs();

@@ -65,9 +65,9 @@ export class Workers extends HostGroup {
       apply: (host) => ({
         parameters: { labels: nodeLabels(host) },
         secrets: {
-          "/run/ha-kubernetes/ca.crt": pki.clusterCa.trusted,
-          "/run/ha-kubernetes/joiner.crt": pki.joiner.certPem,
-          "/run/ha-kubernetes/joiner.key": pki.joiner.keyPem,
+          "/run/ha-kubernetes-join/ca.crt": pki.clusterCa.trusted,
+          "/run/ha-kubernetes-join/joiner.crt": pki.joiner.certPem,
+          "/run/ha-kubernetes-join/joiner.key": pki.joiner.keyPem,
         },
       }),
     }).applied;

@@ -1,6 +1,7 @@
 import type { Access } from "../../components/access";
 import type { Finding } from "../../components/checks/findings";
 import type { HostFacts } from "./hostFacts";
+import { hasRole } from "../../components/spec/hosts/roles";
 
 /** Remaining days of a certificate below which there is a warning; the same as CHECK_CERTIFICATE_DAYS in components/checks/scripts/hosts.sh. */
 const CERTIFICATE_DAYS = 30;
@@ -28,7 +29,7 @@ export function judgeHosts(access: Access, facts: readonly HostFacts[], now = Da
     disks(answering),
     clocks(answering),
     certificates(answering),
-    ...(facts.some(({ host }) => host.role === "loadbalancer") ? balancers(access, answering) : []),
+    ...(facts.some(({ host }) => hasRole(host, "loadbalancer")) ? balancers(access, answering) : []),
     backup(answering, now / 1000),
   ];
 }
@@ -123,7 +124,7 @@ function renewal(file: string): string {
 }
 
 function balancers({ endpoint, hosts: known }: Access, facts: readonly HostFacts[]): Finding[] {
-  const pair = facts.filter(({ host }) => host.role === "loadbalancer");
+  const pair = facts.filter(({ host }) => hasRole(host, "loadbalancer"));
   const [first] = pair;
   const masters = known.filter(({ role }) => role === "master").map(({ name }) => name);
   return first ? [owner(endpoint.address, pair, first), servers(pair, first, masters)] : [];
@@ -136,7 +137,7 @@ function owner(vip: string, pair: readonly HostFacts[], first: HostFacts): Findi
   if (owners.length === 1) return ok("vip", `${owners[0]} has ${vip}`);
   return fail(
     "vip",
-    `${owners.join(" and ")} both have ${vip}: they don't receive each other's VRRP packets`,
+    `${owners.join(" and ")} ${owners.length === 2 ? "both" : "all"} have ${vip}: they don't receive each other's VRRP packets`,
     next,
   );
 }

@@ -6,6 +6,9 @@ import { answersBySsh, RemoteError, type Remote } from "../../components/host/re
 import { seenIn } from "../../components/host/advisedError";
 import { quorum } from "../../components/spec/quorum";
 import { retry } from "../shared/retry";
+import { hasRole, roleNames, rolesOf, scriptRoles } from "../../components/spec/hosts/roles";
+import { etcdRole } from "../../components/spec/hosts/etcdHosts";
+import type { HostSpec, Role } from "../../components/spec/types";
 
 /** Seconds to wait for the first answer by ssh, as an interrupted run may have rebooted the host a moment ago. */
 const ANSWER_SECONDS = 120;
@@ -54,19 +57,23 @@ export async function rebootHost(remote: Remote, hosts: Hosts, progress: Progres
 }
 
 /**
- * The other hosts of the same role that do their work; none for a worker, whose pods are protected by their disruption budgets.
+ * The other hosts that do the work of the host's main role; none for a worker, whose pods are protected by their disruption budgets.
  *
- * @throws if there are too few: etcd needs more than half of its members, and the API one master and one load balancer
+ * @throws if there are too few for one of its roles: etcd needs more than half of its members, and the API one master and one load balancer
  */
 export async function readyPeers({ host }: Remote, hosts: Hosts): Promise<Remote[]> {
-  if (host.role === "worker") return [];
-  const sameRole = hosts.all.filter((other) => other.host.role === host.role);
-  const hasMember = hosts.members.some((member) => member.host.name === host.name);
-  const needed = hasMember ? quorum(sameRole.length) : 1;
+  const [main = []] = await Promise.all(rolesOf(host).map((role) => readyInRole(host, role, hosts)));
+  return main;
+}
+
+async function readyInRole(host: HostSpec, role: Role, hosts: Hosts): Promise<Remote[]> {
+  if (role === "worker") return [];
+  const sameRole = hosts.all.filter((other) => hasRole(other.host, role));
+  const needed = role === etcdRole(hosts.access.topology) ? quorum(sameRole.length) : 1;
   const reasons: string[] = [];
   const check = async (other: Remote) => {
     try {
-      await checkReady(other, hosts);
+      await checkReady(other, [role], hosts);
       return [other];
     } catch (error) {
       reasons.push(seenIn(error));
@@ -78,19 +85,21 @@ export async function readyPeers({ host }: Remote, hosts: Hosts): Promise<Remote
   if (ready.length >= needed) return ready;
   const names = ready.map((other) => other.host.name).join(", ") || "none";
   throw new Error(
-    `refused: while ${host.name} reboots, at least ${needed} of the other hosts with its role must work, and these do: ${names}` +
+    `refused: while ${host.name} reboots, at least ${needed} of the other hosts with the role ${roleNames({ role })} must work, and these do: ${names}` +
       `${reasons.map((reason) => `; ${reason}`).join("")}. Next: ha health`,
   );
 }
 
-/** @throws if a host does not do its work as a member of etcd, node or load balancer, or is about to reboot */
-async function checkReady(remote: Remote, hosts: Hosts): Promise<void> {
+/** @throws if a host does not do its work in these roles, or is about to reboot */
+async function checkReady(remote: Remote, roles: readonly Role[], hosts: Hosts): Promise<void> {
   if (await remote.run(`find ${MARK} 2>/dev/null || true`))
     throw new Error(
       `${remote.host.name}: another \`ha reboot\` is about to reboot it, or was interrupted and has to run again`,
     );
-  if (hosts.members.includes(remote)) await etcdctl(remote, "endpoint health");
-  if (remote.host.role !== "etcd") await runPhase(remote, "ready");
+  for (const role of scriptRoles(roles)) {
+    if (role === etcdRole(hosts.access.topology)) await etcdctl(remote, "endpoint health");
+    if (role !== "etcd") await runPhase(remote, "ready", {}, { role });
+  }
 }
 
 /** The first of these masters that answers by ssh. */
@@ -111,6 +120,8 @@ async function restart(remote: Remote, hosts: Hosts, progress: Progress): Promis
   const { name, role } = remote.host;
   await progress.stage(`${name} rebooted`, async () => {
     const before = await retry(ANSWER_SECONDS, () => startOf(remote));
+    if (role !== "loadbalancer" && hasRole(remote.host, "loadbalancer"))
+      await runPhase(remote, "hand_over", {}, { role: "loadbalancer" });
     try {
       const hasPhase = role === "master" || role === "loadbalancer";
       await (hasPhase ? runPhase(remote, "reboot") : remote.run("systemctl reboot"));
@@ -123,7 +134,9 @@ async function restart(remote: Remote, hosts: Hosts, progress: Progress): Promis
         throw new Error(`${name} was told to reboot, but still runs. Next: look at its console`);
     });
   });
-  await progress.stage(`${name} works again`, () => retry(READY_SECONDS, () => checkReady(remote, hosts)));
+  await progress.stage(`${name} works again`, () =>
+    retry(READY_SECONDS, () => checkReady(remote, rolesOf(remote.host), hosts)),
+  );
 }
 
 /**

@@ -3,6 +3,7 @@ import { runPhase } from "../shared/phases";
 import type { Hosts } from "../shared/hosts";
 import type { Progress } from "../shared/progress";
 import type { Remote } from "../../components/host/remote";
+import { hasRole } from "../../components/spec/hosts/roles";
 
 const KUBECTL = "kubectl --kubeconfig /etc/kubernetes/admin.conf";
 
@@ -31,6 +32,7 @@ export async function registerNodes(
         // kubeadm sets the label and the taint of a master, a worker's labels are set by its kubelet.
         if (node.host.role === "master")
           await node.run("kubeadm init phase mark-control-plane --config /etc/kubernetes/ha/init.yaml");
+        if (node.host.role === "master" && hasRole(node.host, "worker")) await runPhase(node, "worker_role");
       } catch (error) {
         progress.say(
           `${node.host.name} is not registered as a node yet: ${String(error)}. Next, on that host: systemctl restart kubelet`,

@@ -2,6 +2,7 @@ import type { Readable, Writable } from "node:stream";
 import { AdvisedError } from "../../components/host/advisedError";
 import { shellQuote } from "../../components/host/quote";
 import { RemoteError, type Remote, type RunOptions } from "../../components/host/remote";
+import type { Role } from "../../components/spec/types";
 
 /** Exit code of a script that has printed the reason of its failure as a sentence for the operator. */
 const REASON_PRINTED = 70;
@@ -11,7 +12,18 @@ const REASON_PRINTED = 70;
  * balancer.
  */
 export const PHASES = {
-  master: ["api_stop", "api_start", "api_restart", "bootstrap", "dns", "renew", "drain", "uncordon"],
+  master: [
+    "api_stop",
+    "api_start",
+    "api_restart",
+    "bootstrap",
+    "dns",
+    "renew",
+    "drain",
+    "uncordon",
+    "worker_role",
+  ],
+  balancer: ["hand_over"],
   masterOrBalancer: ["reboot"],
   nodeOrBalancer: ["ready"],
   member: [
@@ -29,14 +41,21 @@ export const PHASES = {
   ],
 } as const;
 
+interface PhaseOptions {
+  /** Role whose script has the phase; the host's main role by default. */
+  readonly role?: Role;
+  readonly input?: string | Readable;
+  readonly output?: Writable;
+}
+
 /** Runs one phase of the role's script, which `pulumi up` has copied to the host; returns the values that it prints, by name. */
 export async function runPhase(
   remote: Remote,
   phase: (typeof PHASES)[keyof typeof PHASES][number],
   parameters: Readonly<Record<string, string>> = {},
-  streams: { readonly input?: string | Readable; readonly output?: Writable } = {},
+  { role = remote.host.role, ...streams }: PhaseOptions = {},
 ): Promise<Record<string, string>> {
-  const { name, address, role } = remote.host;
+  const { name, address } = remote.host;
   const words = Object.entries({ host: name, address, ...parameters }).map(
     ([key, value]) => `${key}=${shellQuote(value)}`,
   );

@@ -91,9 +91,9 @@ describe("secrets of a role", () => {
 
   it("give a worker the joiner's certificate only, in memory", async () => {
     assert.deepEqual(filesOf(await exampleRun("small"), "dev-worker-worker-1-apply"), [
-      "/run/ha-kubernetes/ca.crt",
-      "/run/ha-kubernetes/joiner.crt",
-      "/run/ha-kubernetes/joiner.key",
+      "/run/ha-kubernetes-join/ca.crt",
+      "/run/ha-kubernetes-join/joiner.crt",
+      "/run/ha-kubernetes-join/joiner.key",
     ]);
   });
 

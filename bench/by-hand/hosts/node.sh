@@ -38,7 +38,7 @@ init() {
 
 # An attempt fails if the VIP moves to the other load balancer meanwhile, so there are three.
 join() {
-  local config=/run/ha-kubernetes/join.yaml try
+  local config=/run/ha-kubernetes-join/join.yaml try
   if [ -e /etc/kubernetes/ha/join.yaml ]; then
     config=/etc/kubernetes/ha/join.yaml
     wake_kubelet "$(sed -n 's/.*advertiseAddress: *"\(.*\)"/\1/p' "$config")" &

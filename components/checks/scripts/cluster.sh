@@ -142,7 +142,8 @@ look_at_system_pods() {
     case $kind in
     node)
       IFS='|' read -r ready _ _ role _ <<<"$fields"
-      if [ "$role" = master ]; then masters+=("$name"); else workers=$((workers + 1)); fi
+      [[ $role != master* ]] || masters+=("$name")
+      [ "$role" = master ] || workers=$((workers + 1))
       [ "$ready" = True ] || lost[$name]=1
       ;;
     pod)

@@ -38,6 +38,7 @@ phase_apply() {
   else
     master_build
     api_started
+    [ -z "${param[worker]:-}" ] || step "worker" phase_worker_role
     node_built
   fi
   step "approver" start_unit kubelet-serving-approver.service /etc/systemd/system/kubelet-serving-approver.service \
@@ -161,6 +162,7 @@ master_files() {
   filled kubeadm-init.yaml | put_file /etc/kubernetes/ha/init.yaml 0600
   filled kubeadm-join.yaml | put_file /etc/kubernetes/ha/join.yaml 0600
   [ -n "$ETCD_ENDPOINTS" ] || embedded etcdctl.env | put_file /etc/etcd/etcdctl.env 0644
+  api_bind_patch
   install -d -m 0700 /var/log/kubernetes/audit
   component_certificate
   embedded approver.sh | put_file /usr/local/sbin/kubelet-serving-approver 0755

@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
 set -euo pipefail
 
-readonly FIREWALL_UNIT=/etc/systemd/system/ha-kubernetes-firewall.service
+readonly FIREWALL_UNIT=/etc/systemd/system/$OWN-firewall.service
 
 # host_firewall: limits who can read this host's metrics, and applies the rules of its role. Does nothing for roles without a firewall.
 host_firewall() {
   embedded firewall.nft >/dev/null || return 0
   filled firewall.nft | checked_file "$FIREWALL_RULES" 0600 nft -c -f
   embedded firewall.service | put_file "$FIREWALL_UNIT" 0644
-  start_unit ha-kubernetes-firewall.service "$FIREWALL_UNIT" "$FIREWALL_RULES"
+  start_unit "$OWN-firewall.service" "$FIREWALL_UNIT" "$FIREWALL_RULES"
 }
 
 host_firewall_packages() {
@@ -16,8 +16,8 @@ host_firewall_packages() {
 }
 
 host_firewall_off() {
-  systemctl disable --quiet --now ha-kubernetes-firewall.service 2>/dev/null || true
-  nft delete table inet ha_kubernetes 2>/dev/null || true
+  systemctl disable --quiet --now "$OWN-firewall.service" 2>/dev/null || true
+  nft delete table inet "${OWN//-/_}" 2>/dev/null || true
   rm -f "$FIREWALL_UNIT"
   rm -rf "${FIREWALL_RULES%/*}"
 }

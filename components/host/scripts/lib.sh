@@ -9,8 +9,10 @@ export LC_ALL=C
 declare -A param=()
 # Runs the last command of a pipe in this shell, so that `die` there ends the whole script.
 shopt -s lastpipe
-readonly STATE_DIR=/var/lib/ha-kubernetes
-readonly LOG_DIR=/var/log/ha-kubernetes
+# A load balancer beside another role has another name: see sharedHost.ts.
+readonly OWN=${OWN_NAME:-ha-kubernetes}
+readonly STATE_DIR=/var/lib/$OWN
+readonly LOG_DIR=/var/log/$OWN
 # kubectl's cache, deleted by the next boot.
 export KUBECACHEDIR=/run/ha-kubernetes-cache
 # Lock of this script, such as ha-kubernetes-master.lock. The oldest master also runs the scripts of checks and removals, at the same time.

@@ -27,6 +27,8 @@ host_metrics_packages() {
 }
 
 host_metrics_off() {
+  # On a host with two scripts the metrics are those of the main role.
+  [ "$OWN" = ha-kubernetes ] || return 0
   systemctl disable --quiet --now ha-kubernetes-certificates.timer 2>/dev/null || true
   [ ! -e "$METRICS_DROP_IN" ] || systemctl disable --quiet --now prometheus-node-exporter.service 2>/dev/null || true
   rm -f "$METRICS_UNITS"/ha-kubernetes-certificates.{service,timer} "$METRICS_CERTIFICATES" "$METRICS_DROP_IN"

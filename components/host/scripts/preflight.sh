@@ -55,10 +55,12 @@ preflight_swap() {
 
 # preflight_ports PORT...: no process listens on these ports.
 preflight_ports() {
-  local port owner
+  local port listeners owner
   for port in "$@"; do
-    owner=$(ss -Hltnp "sport = :$port" | sed -n 's/.*users:(("\([^"]*\)".*/\1/p' | head -n 1)
-    [ -z "$(ss -Hltn "sport = :$port")" ] || die "port $port is in use by ${owner:-another process}" \
+    # The cluster's own HAProxy may listen on the VIP already.
+    listeners=$(ss -Hltnp "sport = :$port" | awk -v vip="${ENDPOINT:-}" '$4 != vip')
+    owner=$(sed -n 's/.*users:(("\([^"]*\)".*/\1/p' <<<"$listeners" | head -n 1)
+    [ -z "$listeners" ] || die "port $port is in use by ${owner:-another process}" \
       "another service, or a cluster built by other means" "stop it; see: ss -ltnp 'sport = :$port'"
   done
 }

@@ -3,10 +3,12 @@
 set -euo pipefail
 
 readonly LB_RUN=/run/ha-kubernetes
+# Keepalived writes its state into this file.
+readonly LB_STATE=/var/lib/ha-kubernetes/textfile/vrrp.prom
 readonly LB_UNITS=/etc/systemd/system
 readonly LB_HAPROXY_DROP_IN=$LB_UNITS/haproxy.service.d/ha-kubernetes.conf
 readonly LB_VRRP_DROP_IN=$LB_UNITS/keepalived.service.d/ha-kubernetes.conf
-readonly LB_TMPFILES=/etc/tmpfiles.d/ha-kubernetes.conf
+readonly LB_TMPFILES=/etc/tmpfiles.d/$OWN.conf
 
 # Installs the packages, on all hosts at the same time. On a new cluster it also starts the services: nobody has the VIP yet, so the hosts need
 # not take turns.
@@ -63,8 +65,8 @@ phase_wipe() {
   systemctl disable --quiet --now haproxy.service 2>/dev/null || true
   rm -rf "$LB_RUN"
   rm -f "$LB_CONFIG" "$LB_CA" "$LB_VRRP" "$LB_LIVE" "$LB_NOTIFY" "$LB_HAPROXY_DROP_IN" "$LB_VRRP_DROP_IN" \
-    "$LB_TMPFILES"
-  rmdir "${LB_HAPROXY_DROP_IN%/*}" "${LB_VRRP_DROP_IN%/*}" 2>/dev/null || true
+    "$LB_TMPFILES" "$LB_STATE"
+  rmdir "${LB_STATE%/*}" "${LB_STATE%/*/*}" "${LB_HAPROXY_DROP_IN%/*}" "${LB_VRRP_DROP_IN%/*}" 2>/dev/null || true
   wipe_common
 }
 
@@ -88,13 +90,13 @@ lb_facts() {
   param[unicast]=$(lb_unicast "$peers")
 }
 
-# lb_peers: prints the address of the other load balancer, and those of former ones that still serve. Pulumi wipes a load balancer that has left
+# lb_peers: prints the addresses of the other load balancers, and those of former ones that still serve. Pulumi wipes a load balancer that has left
 # the config at the end of `up`; if this host did not receive its VRRP messages until then, both would own the VIP.
 lb_peers() {
   local peer
-  echo "${param[peers]:-}"
+  tr , '\n' <<<"${param[peers]:-}"
   { cat "$STATE_DIR/peers" 2>/dev/null || true; } | while read -r peer; do
-    [ "$peer" = "${param[peers]:-}" ] || ! timeout 3 bash -c "exec 3<>/dev/tcp/$peer/$LB_PORT" 2>/dev/null || echo "$peer"
+    [[ ,${param[peers]:-}, == *",$peer,"* ]] || ! timeout 3 bash -c "exec 3<>/dev/tcp/$peer/$LB_PORT" 2>/dev/null || echo "$peer"
   done
 }
 

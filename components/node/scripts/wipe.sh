@@ -26,8 +26,15 @@ node_wipe() {
     [ ! -d "$folder" ] || find "$folder" -xdev -mindepth 1 -delete 2>/dev/null || true
   done
   systemctl unmask --quiet swap.target
+  wipe_local_volumes
   "${1:-true}"
   wipe_common
+}
+
+# wipe_local_volumes: deletes the local volumes of this node, and no other files in their directory.
+wipe_local_volumes() {
+  rm -rf "${LOCAL_PATH:?}"/pvc-*
+  rmdir --ignore-fail-on-non-empty "$LOCAL_PATH" 2>/dev/null || true
 }
 
 # cluster_goes_on: true if the API answers and has the ConfigMap of remove-hosts.sh, which `pulumi destroy` deletes first.

@@ -17,7 +17,7 @@ const MASTER = {
 /** Masters that are too small, and workers that can't carry the load of those that fail; only where sizes are given. */
 export function* capacity(config: ClusterConfig): Generator<RuleProblem> {
   for (const [i, host] of config.hosts.entries()) {
-    if (host.role !== "master") continue;
+    if (!host.role.includes("master")) continue;
     for (const key of ["cpus", "memoryGiB"] as const) {
       const { least, advised, unit } = MASTER[key];
       const size = host[key];

@@ -1,6 +1,7 @@
 import type { Problem } from "../problems";
 import type { ClusterRecord, RecordedHost } from "../record/record";
 import type { ClusterSpec, HostSpec, Role } from "../types";
+import { allHosts, roleNames } from "./roles";
 
 /** Labels of the hosts of each role, in messages and docs. */
 export const HOST_LISTS = {
@@ -20,12 +21,10 @@ export function changedHosts(
   const byName = new Map(old.map((host) => [host.name, host]));
   const byAddress = new Map(old.map((host) => [host.address, host]));
   return [
-    ...Object.values(hosts)
-      .flat()
-      .flatMap((host) => {
-        const known = byName.get(host.name);
-        return known ? changedHost(host, known) : takenAddress(host, byAddress.get(host.address));
-      }),
+    ...allHosts({ hosts }).flatMap((host) => {
+      const known = byName.get(host.name);
+      return known ? changedHost(host, known) : takenAddress(host, byAddress.get(host.address));
+    }),
     ...(format === 1 ? leftUnguarded(old, Object.values(hosts).flat()) : []),
     ...allExchanged("master", before, hosts.masters, lost),
     ...allExchanged("etcd", before, hosts.etcd, lost),
@@ -45,18 +44,19 @@ function leftUnguarded(before: readonly RecordedHost[], hosts: readonly HostSpec
     }));
 }
 
-/** A host keeps its address and role: `up` would build the new host, then wipe the old one, which may be the same machine. */
-function changedHost({ name, address, role }: HostSpec, old: RecordedHost): Problem[] {
+/** A host keeps its address and roles: `up` would build the new host, then wipe the old one, which may be the same machine. */
+function changedHost(host: HostSpec, old: RecordedHost): Problem[] {
+  const { name, address } = host;
   const path = `hosts (${name})`;
   if (address !== old.address) {
     const message = `was ${old.address} when the cluster was built, and a host keeps its address`;
     const cure = "take the change back, or add the host under another name";
     return [{ path, value: address, message, cure }];
   }
-  if (role === old.role) return [];
-  const message = `was ${old.role} when the cluster was built, and a host keeps its role`;
+  if (roleNames(host) === roleNames(old)) return [];
+  const message = `was ${roleNames(old)} when the cluster was built, and a host keeps its roles`;
   const cure = "take the change back, or delete the host's lines, run `pulumi up`, and add it again";
-  return [{ path, value: role, message, cure }];
+  return [{ path, value: roleNames(host), message, cure }];
 }
 
 /** A host that was renamed, or that has the address of another one: `up` would add it, then wipe the machine at that address. */

@@ -20,7 +20,7 @@ export function* counts(config: ClusterConfig, living: boolean): Generator<RuleP
     return;
   }
   const stacked = topology === "stacked";
-  const etcd = hostsOf(config, "etcd").length;
+  const etcd = hostsOf(config, "etcd").filter(({ role }) => !role.includes("master")).length;
   const masters = hostsOf(config, "master").length;
   const workers = hostsOf(config, "worker").length;
   const seen: Counts = { masters, workers, etcdMembers: hostsOf(config, etcdRole(topology)).length };

@@ -9,17 +9,15 @@ import { checkLabel, checkLabelValue, checkUser } from "../validators/names";
 import { capacity } from "./capacity";
 import { counts } from "./counts";
 import { placement } from "./placement";
+import { mixedRoles, roleSchema } from "./roleSchema";
+import { scriptRoles } from "./roles";
 
 const hostSchema = z.strictObject({
   name: text(checkLabel).meta(
     about("Name of the node. Resources and certificates carry it, so another name is another host."),
   ),
   address: text(checkIpv4).meta(about("IPv4 address by which the other hosts reach it.")),
-  role: z
-    .enum(["control-plane", "worker", "etcd", "loadbalancer", "master"])
-    // Resource names and the cluster's record contain "master", so both spellings must give the same spec.
-    .transform((role) => (role === "control-plane" ? "master" : role))
-    .meta(about("The host's only role. `master` is the older spelling of `control-plane`.")),
+  role: roleSchema,
   rack: text(checkLabelValue)
     .optional()
     .meta(about("The host's rack; used to check that no rack holds a quorum.")),
@@ -57,17 +55,26 @@ export const hostsSchema = z
 /** One host in the config. */
 export type HostConfig = z.output<typeof hostSchema>;
 
-/** One host and how it is reached; a host has one role. */
+/** One host in one of its roles, and how it is reached. `otherRoles`: its further roles, if it has any. */
 export type HostSpec = DeepReadonly<ReturnType<typeof hostSpec>>;
 
-/** A host with the common ssh settings where it has none of its own. */
-export function hostSpec(
+/** A host once for each role that has a script on it. */
+export function hostSpecs(host: HostConfig, common: SshConfig): HostSpec[] {
+  return scriptRoles(host.role).map((role) => hostSpec(host, role, common));
+}
+
+/** A host in one role, with the common ssh settings where it has none of its own. */
+function hostSpec(
   { cpus: _cpus, memoryGiB: _memoryGiB, lost, ssh, ...host }: HostConfig,
+  role: HostConfig["role"][number],
   common: SshConfig,
 ) {
+  const otherRoles = host.role.filter((other) => other !== role);
   const jump = ssh.jump ?? common.jump;
   return {
     ...host,
+    role,
+    ...(otherRoles.length > 0 && { otherRoles }),
     ...(lost === true && { lost }),
     ssh: {
       address: host.address,
@@ -81,6 +88,7 @@ export function hostSpec(
 
 /** Rules of section `hosts`. */
 export const hostRules: readonly Rule[] = [
+  mixedRoles,
   counts,
   duplicates("name"),
   duplicates("address"),

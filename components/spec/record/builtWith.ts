@@ -20,9 +20,9 @@ export function builtWith(cluster: Omit<ClusterSpec, "warnings">, before: BuiltW
     versions: { etcd, containerd, runc, cniPlugins, calico, kubeRouter },
     hosts: Object.values(cluster.hosts)
       .flat()
-      .map(({ name, address, role, ssh }) => {
-        const origin = cluster.origins[name];
-        return { name, address, role, ...(origin && { hostKey: ssh.hostKey, origin }) };
+      .map(({ name, address, role, otherRoles, ssh }) => {
+        const origin = role === "loadbalancer" ? undefined : cluster.origins[name];
+        return { name, address, role, otherRoles, ...(origin && { hostKey: ssh.hostKey, origin }) };
       }),
     adopted,
   };

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { ROLES } from "../hosts/roles";
 import type { DeepReadonly } from "../schemaHelpers";
 
 /**
@@ -41,7 +42,8 @@ const named = { name: z.string(), address: z.string() };
 
 const hostSchema = z.object({
   ...named,
-  role: z.enum(["etcd", "master", "worker", "loadbalancer"]),
+  role: z.enum(ROLES),
+  otherRoles: z.array(z.enum(ROLES)).optional(),
   // Of hosts with an origin. Format 1 has none.
   hostKey: z.string().optional(),
   origin: z
@@ -77,5 +79,5 @@ export const recordSchema = z.object({
  */
 export type ClusterRecord = DeepReadonly<z.output<typeof recordSchema> & { format?: number }>;
 
-/** A host of a running cluster. */
+/** A host of a running cluster, in one of its roles. */
 export type RecordedHost = ClusterRecord["hosts"][number];

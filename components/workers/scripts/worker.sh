@@ -3,7 +3,7 @@
 set -euo pipefail
 
 # Folder in memory for the secrets of one run.
-readonly RUN=/run/ha-kubernetes
+readonly RUN=/run/ha-kubernetes-join
 # File with the id of the token that this host has created, which is not secret. By it the run after a killed one revokes the token.
 readonly JOIN_TOKEN=$STATE_DIR/join-token
 
@@ -30,13 +30,7 @@ phase_apply() {
 
 phase_wipe() {
   node_may_go
-  node_wipe worker_wipe_volumes
-}
-
-# worker_wipe_volumes: deletes the local volumes of this worker, and no other files in their folder.
-worker_wipe_volumes() {
-  rm -rf "${LOCAL_PATH:?}"/pvc-*
-  rmdir --ignore-fail-on-non-empty "$LOCAL_PATH" 2>/dev/null || true
+  node_wipe
 }
 
 # worker_batch: prints how many workers may restart at the same time: a tenth of them, at least one.

@@ -42,7 +42,7 @@ describe("the cluster with external etcd", () => {
 
   it("has private keys only on hosts that need them, readable by root alone", async () => {
     const open = "find /etc/kubernetes /etc/etcd /var/lib/kubelet -name '*.key' -perm /077 2>/dev/null; true";
-    const ofCas = "find / -xdev -name '*ca.key' 2>/dev/null; ls /run/ha-kubernetes 2>/dev/null; true";
+    const ofCas = "find / -xdev -name '*ca.key' 2>/dev/null; ls /run/ha-kubernetes-join 2>/dev/null; true";
     for (const host of ["m1", "e1"]) assert.equal(await runOn(host, open), "", host);
     for (const host of ["w1", "e1"]) assert.equal(await runOn(host, ofCas), "", host);
   });

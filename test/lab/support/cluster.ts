@@ -2,7 +2,7 @@ import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import * as hosts from "../../../lab/hosts/hosts";
 import { lockFiles } from "../../../lab/lock";
-import { CORE_SHAPE, DEFAULT_SHAPE, type Shape } from "../../../lab/labHosts";
+import { COMPACT_SHAPE, CORE_SHAPE, coreOf, DEFAULT_SHAPE, type Shape } from "../../../lab/labHosts";
 import { prepare, readState } from "../../../lab/up";
 import { lab, progress, saveKubeconfig, up } from "./lab";
 
@@ -15,7 +15,10 @@ export const EXTERNAL = CORE_SHAPE;
 /** The same with stacked etcd. */
 export const STACKED: Shape = { ...CORE_SHAPE, topology: "stacked" };
 
-/** Both of these. */
+/** Three hosts with all roles and the same parts: the cheapest cluster. */
+export const COMPACT = coreOf(COMPACT_SHAPE);
+
+/** Both topologies, with one role for each host. */
 export const TOPOLOGIES = [EXTERNAL, STACKED];
 
 /** External etcd and all services. */
@@ -34,7 +37,10 @@ export function withCluster(shape: Shape): void {
     // A cluster keeps the node of a worker that has left the config, so a smaller cluster needs new hosts.
     if (
       standing &&
-      (standing.topology !== shape.topology || standing.cni !== shape.cni || standing.workers > shape.workers)
+      (standing.topology !== shape.topology ||
+        standing.profile !== shape.profile ||
+        standing.cni !== shape.cni ||
+        standing.workers > shape.workers)
     )
       await removeAll();
     await prepare(lab, shape, progress);

@@ -32,8 +32,10 @@ export async function assertMembersOnce(): Promise<void> {
   assert(!members.includes(", true"), members);
 }
 
-/** Fails unless a stacked build of 3 masters and 3 workers is one cluster: only one master ran `kubeadm init`, and all nodes are Ready. */
-export async function assertOneCluster(): Promise<void> {
+/** Fails unless a stacked build with these nodes is one cluster: only one master ran `kubeadm init`, and all nodes are Ready. */
+export async function assertOneCluster(
+  names: readonly string[] = [...MASTERS, "w1", "w2", "w3"],
+): Promise<void> {
   await saveKubeconfig();
   await assertCaOnMasters();
   await assertMembersOnce();
@@ -49,7 +51,7 @@ export async function assertOneCluster(): Promise<void> {
   );
   assert.deepEqual(
     nodes.trim().split("\n").sort(),
-    ["m1", "m2", "m3", "w1", "w2", "w3"].map((name) => `${name} True`),
+    names.map((name) => `${name} True`),
   );
 }
 

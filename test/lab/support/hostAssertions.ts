@@ -36,8 +36,8 @@ export async function assertHosts(inConfig: ReadonlySet<string>): Promise<void> 
 
 /** Shell that prints files, processes, interfaces and firewall rules that a new host does not have. */
 const FIND_REMAINS = `
-  for path in /etc/kubernetes /etc/etcd /etc/containerd /etc/cni /opt/cni /var/lib/ha-kubernetes /var/cache/ha-kubernetes \\
-    /var/log/ha-kubernetes /run/ha-kubernetes /root/.ha-kubernetes-* /run/calico /var/lib/calico /var/log/calico; do [ ! -e "$path" ] || echo "$path"; done
+  for path in /etc/kubernetes /etc/etcd /etc/containerd /etc/cni /opt/cni /{etc,var/lib,var/log}/ha-kubernetes* /var/cache/ha-kubernetes \\
+    /run/ha-kubernetes{,-join} /root/.ha-kubernetes-* /run/calico /var/lib/calico /var/log/calico; do [ ! -e "$path" ] || echo "$path"; done
   find /var/lib/kubelet /var/lib/containerd /var/lib/etcd -mindepth 1 2>/dev/null | head -n 3
   for name in kubelet containerd etcd haproxy keepalived; do ! systemctl is-active --quiet "$name" || echo "$name runs"; done
   pgrep -l 'kube|etcd|containerd|haproxy|keepalived' || true
@@ -45,6 +45,7 @@ const FIND_REMAINS = `
   ip route | grep -E '10[.]244[.]|proto (17|80|bird)' || true
   grep -E 'calico|kubelet/|containerd/' /proc/mounts || true
   iptables-save 2>/dev/null | grep -E 'KUBE|CNI|cali|MASQUERADE' | head -n 3 || true
+  nft list tables 2>/dev/null | grep ha_kubernetes || true
   ls /usr/local/bin /usr/local/sbin`;
 
 /** Fails unless the host is like new. */

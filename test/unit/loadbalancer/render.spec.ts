@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { networkInterfaces, tmpdir } from "node:os";
 import { join } from "node:path";
-import { FIREWALL_UNIT, firewallRules, scraperNetworks } from "../../../components/host/firewall";
+import { firewallPath, firewallRules, scraperNetworks } from "../../../components/host/firewall";
 import { haproxyConfig, LB_PATHS } from "../../../components/loadbalancer/haproxy";
 import {
   keepalivedConfig,
@@ -69,7 +69,7 @@ describe("load balancer, rendered", () => {
     assertGolden("loadbalancer-firewall.nft", firewall(CLUSTER));
     assertGolden("loadbalancer-haproxy-drop-in", HAPROXY_DROP_IN);
     assertGolden("loadbalancer-keepalived-drop-in", KEEPALIVED_DROP_IN);
-    assertGolden("loadbalancer-firewall-unit", FIREWALL_UNIT);
+    assertGolden("loadbalancer-firewall-unit", firewallUnit(firewallPath()));
     assertGolden("loadbalancer-tmpfiles", RUNTIME_FOLDER);
   });
 

@@ -7,7 +7,7 @@ describe("the token of a worker's join", () => {
   let host: TestHost;
   TestHost.each((made) => {
     host = made;
-    host.write("/run/ha-kubernetes/ca.crt", "");
+    host.write("/run/ha-kubernetes-join/ca.crt", "");
     host.write("/var/tokens", "aaaaaa.0123456789abcdef\nbbbbbb.0123456789abcdef\n");
     host.fake("kubectl", 'echo "$5 $6 $7" >>/var/order; [ ! -e /var/unreachable ]');
     host.fake(

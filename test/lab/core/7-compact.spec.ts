@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import * as hosts from "../../../lab/hosts/hosts";
 import { assertChecksPassed } from "../support/checks";
-import { STACKED, withNewHosts } from "../support/cluster";
+import { COMPACT, MASTERS, withNewHosts } from "../support/cluster";
 import { destroyAndCheck } from "../support/destroy";
 import { health } from "../support/ha";
 import { assertHosts } from "../support/hostAssertions";
@@ -11,21 +11,21 @@ import { lab, up } from "../support/lab";
 import { assertOneCluster } from "../support/clusterAssertions";
 import { eventually } from "../support/timeouts";
 
-describe("a cluster with stacked etcd", () => {
-  withNewHosts(STACKED);
+describe("a cluster of three hosts with all roles and stacked etcd", () => {
+  withNewHosts(COMPACT);
 
   it("is built and passes its checks", async () => {
     assertChecksPassed(await up());
-    await eventually(60, assertOneCluster);
+    await eventually(60, () => assertOneCluster(MASTERS));
   });
 
-  it("replaces its first control plane node, which is dead, in one `up` by `lost: true`", async () => {
+  it("replaces its first host, which is dead, in one `up` by `lost: true`", async () => {
     await hosts.kill(lab, "m1");
     await setLost("m1");
-    await addHost("m4", { ...STACKED, masters: 4 });
+    await addHost("m4", { ...COMPACT, masters: 4 });
     await eventually(120, () => kubectl("annotate", "namespace", "default", "without=m1", "--overwrite"));
     assertChecksPassed(await up());
-    await eventually(60, () => assertHosts(new Set(["m2", "m3", "m4", "w1", "w2", "w3"])));
+    await eventually(60, () => assertHosts(new Set(["m2", "m3", "m4"])));
   });
 
   it("has nothing broken afterwards, according to `ha health`", () =>
