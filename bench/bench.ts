@@ -5,6 +5,7 @@ import { messageOf } from "../ha/shared/errors";
 import { Progress } from "../ha/shared/progress";
 import { clear, measureScript, measureUp } from "./variants";
 import type { ScriptRun, UpRun } from "./figures";
+import { compactReport, measureCompact, type CompactRun } from "./compact";
 import { CpuMeter } from "./cpuTime";
 import { summary, traces } from "./report";
 import { saveFigures } from "./save";
@@ -42,6 +43,20 @@ const program = new Command("bench")
   )
   .addOption(saveOption().conflicts("variant"))
   .action(bench);
+
+program
+  .command("compact")
+  .description("measures three hosts: their build against that of eleven, and writes while one loses power")
+  .option("--runs <n>", "builds of each shape", count, 3)
+  .addOption(saveOption())
+  .action(async ({ runs, save }: { runs: number; save?: boolean }) => {
+    const text = await printMeasurement(async (progress) => {
+      const done: CompactRun[] = [];
+      while (done.length < runs) done.push(await measureCompact(lab, progress));
+      return compactReport(done);
+    }).finally(() => clear(lab));
+    if (save) saveFigures("compact", text);
+  });
 
 program
   .command("restore")

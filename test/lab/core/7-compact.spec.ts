@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import * as hosts from "../../../lab/hosts/hosts";
 import { assertChecksPassed } from "../support/checks";
-import { COMPACT, MASTERS, withNewHosts } from "../support/cluster";
+import { COMPACT, withNewHosts } from "../support/cluster";
 import { destroyAndCheck } from "../support/destroy";
 import { health } from "../support/ha";
 import { assertHosts } from "../support/hostAssertions";
@@ -16,7 +16,7 @@ describe("a cluster of three hosts with all roles and stacked etcd", () => {
 
   it("is built and passes its checks", async () => {
     assertChecksPassed(await up());
-    await eventually(60, () => assertOneCluster(MASTERS));
+    await eventually(60, assertOneCluster);
   });
 
   it("replaces its first host, which is dead, in one `up` by `lost: true`", async () => {

@@ -18,6 +18,9 @@ export const STACKED: Shape = { ...CORE_SHAPE, topology: "stacked" };
 /** Three hosts with all roles and the same parts: the cheapest cluster. */
 export const COMPACT = coreOf(COMPACT_SHAPE);
 
+/** The same with a dedicated worker, which has another script. */
+export const COMPACT_WITH_WORKER: Shape = { ...COMPACT, workers: 1 };
+
 /** Both topologies, with one role for each host. */
 export const TOPOLOGIES = [EXTERNAL, STACKED];
 
@@ -27,8 +30,8 @@ export const WITH_SERVICES: Shape = { ...DEFAULT_SHAPE, without: [] };
 /** External etcd, with monitoring as the only additional service. */
 export const WITH_MONITORING: Shape = { ...DEFAULT_SHAPE, without: ["logs", "backup", "samples"] };
 
-/** Stacked etcd and all services. */
-export const STACKED_WITH_SERVICES: Shape = { ...WITH_SERVICES, topology: "stacked" };
+/** Three hosts with all roles, and all services. */
+export const COMPACT_WITH_SERVICES: Shape = { ...COMPACT_SHAPE, without: [] };
 
 /** Brings up a cluster of this shape before the tests of a file. If the lab has it already, that takes seconds. */
 export function withCluster(shape: Shape): void {

@@ -1,8 +1,10 @@
 import { strict as assert } from "node:assert";
 import { createHash } from "node:crypto";
 import type { TracedStep } from "../../../lab/events";
+import { hostsOf } from "../../../lab/labHosts";
+import { readState } from "../../../lab/up";
 import { kubectl } from "./kubectl";
-import { runOn, saveKubeconfig, state, up } from "./lab";
+import { lab, runOn, saveKubeconfig, state, up } from "./lab";
 import { MASTERS } from "./cluster";
 
 /** Fingerprint of the cluster's CA in the state; undefined before the CA exists. */
@@ -32,10 +34,10 @@ export async function assertMembersOnce(): Promise<void> {
   assert(!members.includes(", true"), members);
 }
 
-/** Fails unless a stacked build with these nodes is one cluster: only one master ran `kubeadm init`, and all nodes are Ready. */
-export async function assertOneCluster(
-  names: readonly string[] = [...MASTERS, "w1", "w2", "w3"],
-): Promise<void> {
+/** Fails unless a stacked build is one cluster: only one master ran `kubeadm init`, and all nodes are Ready. */
+export async function assertOneCluster(): Promise<void> {
+  const { shape } = (await readState(lab))!;
+  const names = hostsOf(shape).flatMap(({ name, role }) => (role === "loadbalancer" ? [] : [name]));
   await saveKubeconfig();
   await assertCaOnMasters();
   await assertMembersOnce();

@@ -53,23 +53,23 @@ export async function targetsUp(): Promise<Sample[]> {
 }
 
 /** Fails unless all scrape targets of a lab with all services exist and are up. @param hosts number of hosts with node-exporter */
-export async function assertTargets(hosts: number): Promise<void> {
+export async function assertTargets(hosts: number, { nodes = 6, balancers = 2 } = {}): Promise<void> {
   const up = await targetsUp();
   const count = (job: string) => up.filter(({ metric }) => metric["job"] === job).length;
   assert.deepEqual(Object.fromEntries(labels(up, "job").map((job) => [job, count(job)])), {
     alertmanager: 3,
     apiserver: 3,
-    cadvisor: 6,
+    cadvisor: nodes,
     coredns: 2,
     etcd: 3,
-    haproxy: 2,
+    haproxy: balancers,
     "kube-controller-manager": 3,
-    "kube-proxy": 6,
-    "kube-router": 6,
+    "kube-proxy": nodes,
+    "kube-router": nodes,
     "kube-scheduler": 3,
     "kube-state-metrics": 1,
-    kubelet: 6,
-    "log-collector": 6,
+    kubelet: nodes,
+    "log-collector": nodes,
     "node-agent": 3,
     "node-exporter": hosts,
     prometheus: 2,

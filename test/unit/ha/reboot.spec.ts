@@ -18,8 +18,8 @@ class FakeCluster {
   constructor(
     topology: Access["topology"],
     readonly down: string[] = [],
+    hosts = topology === "stacked" ? HOSTS.filter(({ role }) => role !== "etcd") : HOSTS,
   ) {
-    const hosts = topology === "stacked" ? HOSTS.filter(({ role }) => role !== "etcd") : HOSTS;
     this.hosts = new Hosts({ topology, hosts } as unknown as Access);
     for (const remote of this.hosts.all) remote.run = (command) => this.answer(remote, command);
   }
@@ -48,7 +48,7 @@ class FakeCluster {
         { Status: { header: { member_id: id }, leader: 1, version: "3.6.14", dbSize: 1 } },
       ]);
     }
-    const [change] = /(drain|uncordon) .*node=\S+|move-leader \w+|reboot/.exec(command) ?? [];
+    const [change] = /(drain|uncordon) .*node=\S+|move-leader \w+|hand_over|reboot/.exec(command) ?? [];
     if (change === undefined) return "";
     this.changes.push(`${name}: ${change.replace(/ host=.* node=/, " ").replaceAll("'", "")}`);
     if (change !== "reboot") return "";
@@ -65,6 +65,24 @@ describe("ha reboot", () => {
   it("drains a node through another master, and uncordons it afterwards", async () => {
     assert.deepEqual(await reboot("w1"), ["m1: drain w1", "w1: reboot", "m1: uncordon w1"]);
     assert.deepEqual(await reboot("m1"), ["m2: drain m1", "m1: reboot", "m2: uncordon m1"]);
+  });
+
+  describe("of a host with all roles", () => {
+    const masters = HOSTS.filter(({ role }) => role === "master");
+    const hosts = masters.map((host) => ({
+      ...host,
+      otherRoles: ["worker" as const, "loadbalancer" as const],
+    }));
+
+    it("hands the VIP over before the reboot", async () => {
+      const changes = await new FakeCluster("stacked", [], hosts).reboot("m2");
+      assert.deepEqual(changes, ["m1: drain m2", "m2: hand_over", "m2: reboot", "m1: uncordon m2"]);
+    });
+
+    it("is refused if no other load balancer works, although etcd would keep its quorum", async () => {
+      const all = [...hosts.slice(0, 1), ...masters.slice(1), ...HOSTS.filter(({ name }) => name === "lb1")];
+      await assert.rejects(new FakeCluster("stacked", ["lb1"], all).reboot("m1"), /refused: .* loadbalancer/);
+    });
   });
 
   it("transfers the leadership of etcd to a member that works", async () => {

@@ -77,7 +77,7 @@ const CASES: Case[] = [
     "one load balancer",
     () => without(["lb-2"]),
     [
-      "hosts: 1 load balancer where loadBalancer.mode haproxy has a pair of 2",
+      "hosts: 1 load balancer where loadBalancer.mode haproxy has 2 to 3",
       "cure: add 1, or write loadBalancer.mode: external for one that you already have",
     ],
   ],
@@ -85,21 +85,21 @@ const CASES: Case[] = [
     "no load balancer",
     () => without(["lb-1", "lb-2"]),
     [
-      "hosts: 0 load balancers where loadBalancer.mode haproxy has a pair of 2",
+      "hosts: 0 load balancers where loadBalancer.mode haproxy has 2 to 3",
       "cure: add 2, or write loadBalancer.mode: external for one that you already have",
     ],
   ],
   [
-    "three load balancers",
-    () => edited((config) => void config.hosts.push(rawHost("loadbalancer", 3))),
-    ["hosts: 3 load balancers where loadBalancer.mode haproxy has a pair of 2", "cure: delete 1"],
+    "four load balancers",
+    () => edited((config) => void config.hosts.push(rawHost("loadbalancer", 3), rawHost("loadbalancer", 4))),
+    ["hosts: 4 load balancers where loadBalancer.mode haproxy has 2 to 3", "cure: delete 1"],
   ],
   [
     "load balancers of ours beside an external one",
     () => goodConfig({ loadBalancer: { mode: "external" } }),
     [
       "hosts: 2 load balancers although loadBalancer.mode is external",
-      "cure: delete these hosts, or write loadBalancer.mode: haproxy",
+      "cure: take that role from the hosts, or write loadBalancer.mode: haproxy",
     ],
   ],
 ];

@@ -225,7 +225,7 @@ describe("parseCluster", () => {
         "hosts[3].ssh.hostKey: is missing",
         "netwrk: a group of keys stands at a key that doesn't exist",
         "hosts: 2 masters where profile small has 3",
-        "hosts: 1 load balancer where loadBalancer.mode haproxy has a pair of 2",
+        "hosts: 1 load balancer where loadBalancer.mode haproxy has 2 to 3",
         'kubernetesVersion: "1.28.0" is not a supported version (1.37.2 from a bundle, 1.36.0 to 1.36.4, 1.35.0 to 1.35.8)',
       ],
     );
@@ -238,7 +238,7 @@ describe("parseCluster", () => {
         {
           path: "hosts",
           value: "1 load balancer",
-          message: "where loadBalancer.mode haproxy has a pair of 2",
+          message: "where loadBalancer.mode haproxy has 2 to 3",
           cure: "add 1, or write loadBalancer.mode: external for one that you already have",
         },
         { path: "kubernetesVersion", value: '"v1.36.4"', message: 'begins with "v"', cure: 'write "1.36.4"' },
@@ -259,12 +259,16 @@ describe("parseCluster", () => {
 
   it("refuses too many hosts of a living cluster as well", () => {
     const config = goodConfig();
-    config.hosts.push(rawHost("loadbalancer", 3), rawHost("master", 4), rawHost("master", 5));
+    config.hosts.push(
+      ...[3, 4, 5].map((n) => rawHost("loadbalancer", n)),
+      rawHost("master", 4),
+      rawHost("master", 5),
+    );
     deepEqual(
       problemsOf(config, { builtWith: {} }).filter((line) => !line.startsWith("cure: ")),
       [
         "hosts: 5 masters where profile small has 3",
-        "hosts: 3 load balancers where loadBalancer.mode haproxy has a pair of 2",
+        "hosts: 5 load balancers where loadBalancer.mode haproxy has 2 to 3",
       ],
     );
   });

@@ -112,7 +112,7 @@ const CASES: Case[] = [
   [
     "a profile that does not exist",
     () => goodConfig({ profile: "tiny" }),
-    ['profile: "tiny" is none of small, medium, large', "cure: write one of these"],
+    ['profile: "tiny" is none of compact, small, medium, large', "cure: write one of these"],
   ],
 ];
 

@@ -1,26 +1,26 @@
 import { strict as assert } from "node:assert";
 import { assertChecksPassed } from "../../support/checks";
-import { STACKED, withNewHosts } from "../../support/cluster";
+import { COMPACT, withNewHosts } from "../../support/cluster";
 import { failingUp, runOn, up } from "../../support/lab";
 
 /** A service that holds the port of kube-router's BGP server. */
 const SQUATTER = "systemd-run --unit squatter socat TCP-LISTEN:179,fork,reuseaddr /dev/null";
 
 describe("a pod network that does not start on a worker", () => {
-  withNewHosts(STACKED);
+  withNewHosts(COMPACT);
 
   it("is named by `up` with the words of its pod, and no service is blamed", async () => {
-    await runOn("w2", SQUATTER);
+    await runOn("m2", SQUATTER);
     const errors = await failingUp();
     assert.match(
       errors,
-      /the pod network \(kube-router\) .* on w2: pod kube-router-\S+ .*address already in use/,
+      /the pod network \(kube-router\) .* on m2: pod kube-router-\S+ .*address already in use/,
     );
     assert.doesNotMatch(errors, /metrics-server/);
   });
 
   it("comes up with the next `up` after the repair", async () => {
-    await runOn("w2", "systemctl stop squatter");
+    await runOn("m2", "systemctl stop squatter");
     assertChecksPassed(await up());
   });
 });

@@ -2,7 +2,7 @@ import { strict as assert } from "node:assert";
 import * as hosts from "../../../../lab/hosts/hosts";
 import { pend } from "../../../unit/support/programs";
 import { assertChecksPassed } from "../../support/checks";
-import { removeAll, STACKED, withNewHosts } from "../../support/cluster";
+import { COMPACT, removeAll, withNewHosts } from "../../support/cluster";
 import { destroyAndCheck } from "../../support/destroy";
 import { assertWiped } from "../../support/hostAssertions";
 import { deleteLines, setLost } from "../../support/hostLines";
@@ -17,7 +17,7 @@ describe("a cluster with Calico", () => {
     if (!images || !charts)
       pend(this, "needs Calico's image archives in LAB_IMAGES and its chart in LAB_CHARTS");
   });
-  withNewHosts({ ...STACKED, workers: 4, cni: "calico", images, charts });
+  withNewHosts({ ...COMPACT, workers: 2, cni: "calico", images, charts });
   after(() => (images && charts ? removeAll() : undefined));
 
   it("is built by one `up`, and Calico's API server serves", async () => {
@@ -29,25 +29,25 @@ describe("a cluster with Calico", () => {
   it("is not changed by a further `up`", () => assertUpChangesNothing());
 
   it("refuses a removed worker that boots again", async () => {
-    await hosts.kill(lab, "w4");
-    await setLost("w4");
+    await hosts.kill(lab, "w2");
+    await setLost("w2");
     await up();
-    await hosts.start(lab, "w4");
+    await hosts.start(lab, "w2");
     await eventually(60, () =>
-      runOn("w4", "journalctl -b -u kubelet | grep 'this host was removed from the cluster'"),
+      runOn("w2", "journalctl -b -u kubelet | grep 'this host was removed from the cluster'"),
     );
-    assert(!(await nodeNames()).includes("w4"));
+    assert(!(await nodeNames()).includes("w2"));
   });
 
   it("takes that worker back, and wipes one whose lines are deleted", async () => {
-    await setLost("w4", false);
-    await deleteLines("w3");
+    await setLost("w2", false);
+    await deleteLines("w1");
     assertChecksPassed(await up());
     assert.deepEqual(
       (await nodeNames()).filter((name) => name.startsWith("w")),
-      ["w1", "w2", "w4"],
+      ["w2"],
     );
-    await assertWiped("w3");
+    await assertWiped("w1");
   });
 
   it("leaves the hosts like new when it is destroyed", () => destroyAndCheck());

@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { lockFiles } from "../../../../lab/lock";
-import { STACKED, withNewHosts } from "../../support/cluster";
+import { COMPACT_WITH_WORKER, withNewHosts } from "../../support/cluster";
 import { finishByRerun } from "../../support/clusterAssertions";
 import { lab } from "../../support/lab";
 import { upEndedByCtrlC, type Moment } from "../../support/ctrlC";
@@ -16,7 +16,7 @@ describe("`npm run lab`, interrupted by Ctrl-C", () => {
   }
 
   describe("once, in the first seconds", () => {
-    withNewHosts(STACKED);
+    withNewHosts(COMPACT_WITH_WORKER);
     interrupt("the command's first second", 1);
     interrupt("Pulumi's first second", 1);
     it("is completed by another `up`, as one cluster", async () => {
@@ -25,16 +25,16 @@ describe("`npm run lab`, interrupted by Ctrl-C", () => {
   });
 
   describe("once, while hosts are being set up", () => {
-    withNewHosts(STACKED);
+    withNewHosts(COMPACT_WITH_WORKER);
     interrupt("lab-master-m1-apply", 1);
-    interrupt("lab-worker-w2-apply", 1);
+    interrupt("lab-worker-w1-apply", 1);
     it("is completed by another `up`, as one cluster", async () => {
       await finishByRerun();
     });
   });
 
   describe("twice", () => {
-    withNewHosts(STACKED);
+    withNewHosts(COMPACT_WITH_WORKER);
     interrupt("Pulumi's first second", 2);
     interrupt("lab-master-m2-apply", 2);
     it("is completed by another `up`, as one cluster", async () => {

@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import { hostsOf } from "../../../../lab/labHosts";
 import { assertChecksPassed } from "../../support/checks";
-import { removeAll, STACKED_WITH_SERVICES, withNewHosts } from "../../support/cluster";
+import { removeAll, COMPACT_WITH_SERVICES, withNewHosts } from "../../support/cluster";
 import { assertOneCluster } from "../../support/clusterAssertions";
 import { assertUpChangesNothing, runOn, up } from "../../support/lab";
 
@@ -9,7 +9,7 @@ describe("hosts with Debian 13", () => {
   before(() => {
     process.env["LAB_SUITE"] = "trixie";
   });
-  withNewHosts(STACKED_WITH_SERVICES);
+  withNewHosts(COMPACT_WITH_SERVICES);
 
   after(async () => {
     delete process.env["LAB_SUITE"];
@@ -17,7 +17,7 @@ describe("hosts with Debian 13", () => {
   });
 
   it("have booted Debian 13", async () => {
-    for (const { name } of hostsOf(STACKED_WITH_SERVICES))
+    for (const { name } of hostsOf(COMPACT_WITH_SERVICES))
       assert.equal(await runOn(name, ". /etc/os-release; echo $VERSION_CODENAME"), "trixie", name);
   });
 

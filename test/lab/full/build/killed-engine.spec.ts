@@ -6,13 +6,13 @@ import { engineOf } from "../../../../lab/up";
 import { destroyAndCheck } from "../../support/destroy";
 import { killedUp } from "../../support/killedUp";
 import { assertCaOnMasters, assertMembersOnce, caInState } from "../../support/clusterAssertions";
-import { STACKED, withNewHosts } from "../../support/cluster";
+import { COMPACT_WITH_WORKER, withNewHosts } from "../../support/cluster";
 import { assertUpChangesNothing, lab, progress, runOn, saveKubeconfig, up } from "../../support/lab";
 
 describe("a cluster with stacked etcd whose `up` is killed several times", () => {
   const seen = new Set<string>();
 
-  withNewHosts(STACKED);
+  withNewHosts(COMPACT_WITH_WORKER);
 
   it("ignores a half-written lock of a killed pulumi process", async () => {
     const folder = join(lab.dir, "state", ".pulumi", "locks", "organization", "ha-kubernetes", "lab");
@@ -22,7 +22,7 @@ describe("a cluster with stacked etcd whose `up` is killed several times", () =>
     assert.deepEqual(await readdir(folder).catch(() => []), []);
   });
 
-  for (const when of [0.7, 4, "lab-master-m1-apply", "lab-master-m2-apply", "lab-worker-w2-apply"]) {
+  for (const when of [0.7, 4, "lab-master-m1-apply", "lab-master-m2-apply", "lab-worker-w1-apply"]) {
     it(`keeps its CA if \`up\` is killed ${typeof when === "number" ? `after ${when} s` : `in ${when}`}`, async () => {
       await killedUp(when);
       const ca = await caInState();

@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import { newHosts, STACKED_WITH_SERVICES, withNewHosts } from "../../support/cluster";
+import { newHosts, COMPACT_WITH_SERVICES, withNewHosts } from "../../support/cluster";
 import { killedUp } from "../../support/killedUp";
 import { progress } from "../../support/lab";
 import { randomKillPoints, SEED, type KillPoint } from "../../support/killPoints";
@@ -8,7 +8,7 @@ import { finishByRerun } from "../../support/clusterAssertions";
 const KILLS = 6;
 
 describe(`\`up\` that is killed at random times of a complete build (HA_LAB_SEED=${SEED})`, () => {
-  withNewHosts(STACKED_WITH_SERVICES);
+  withNewHosts(COMPACT_WITH_SERVICES);
 
   let killPoints: KillPoint[] = [];
 
@@ -21,7 +21,7 @@ describe(`\`up\` that is killed at random times of a complete build (HA_LAB_SEED
     it(`is completed by another \`up\`, as one cluster: kill ${i + 1} of ${KILLS}`, async () => {
       const killPoint = killPoints[i];
       assert(killPoint);
-      await newHosts(STACKED_WITH_SERVICES);
+      await newHosts(COMPACT_WITH_SERVICES);
       await killedUp(killPoint.step, killPoint.after);
       await finishByRerun();
     });

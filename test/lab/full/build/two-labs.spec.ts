@@ -6,7 +6,7 @@ import { join } from "node:path";
 import * as hosts from "../../../../lab/hosts/hosts";
 import { run } from "../../../../lab/run";
 import { SERVICES } from "../../../../lab/labHosts";
-import { STACKED, withNewHosts } from "../../support/cluster";
+import { COMPACT, withNewHosts } from "../../support/cluster";
 import { kubectl } from "../../support/kubectl";
 import { assertUpChangesNothing, lab, saveKubeconfig, up } from "../../support/lab";
 
@@ -25,7 +25,7 @@ describe("two labs of two checkouts", () => {
     panicBefore = await panic();
     await run("sysctl", ["-q", "kernel.panic=7"]);
   });
-  withNewHosts(STACKED);
+  withNewHosts(COMPACT);
   before(async () => {
     await up();
     await saveKubeconfig();
@@ -45,7 +45,7 @@ describe("two labs of two checkouts", () => {
   });
 
   it("run at the same time, each with its own cluster", async () => {
-    await second("up", "--topology", "stacked", "--without", ...SERVICES);
+    await second("up", "--profile", "compact", "--without", ...SERVICES);
     const ca = (view: string) => createHash("sha256").update(view).digest("hex");
     const view = [
       "config",
@@ -55,8 +55,8 @@ describe("two labs of two checkouts", () => {
       "jsonpath={.clusters[0].cluster.certificate-authority-data}",
     ];
     assert.notEqual(ca(await second("kubectl", ...view)), ca(await kubectl(...view)));
-    assert.equal(nodesReady(await second("kubectl", "get", "nodes", "--no-headers")), 6);
-    assert.equal(nodesReady(await kubectl("get", "nodes", "--no-headers")), 6);
+    assert.equal(nodesReady(await second("kubectl", "get", "nodes", "--no-headers")), 3);
+    assert.equal(nodesReady(await kubectl("get", "nodes", "--no-headers")), 3);
   });
 
   it("are independent: removing the second leaves nothing of it behind and does not affect the first", async () => {
@@ -72,7 +72,7 @@ describe("two labs of two checkouts", () => {
     assert.notEqual(await left(), "", "the search finds no traces of a running lab");
     await second("down");
     assert.equal(await left(), "");
-    assert.equal(nodesReady(await kubectl("get", "nodes", "--no-headers")), 6);
+    assert.equal(nodesReady(await kubectl("get", "nodes", "--no-headers")), 3);
     await assertUpChangesNothing();
   });
 

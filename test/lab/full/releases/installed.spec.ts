@@ -8,7 +8,7 @@ import { inLabNetwork, STACK } from "../../../../lab/lab";
 import { pulumiUp, readState, writeKubeconfig } from "../../../../lab/up";
 import { Outside } from "../../../docs/installed";
 import { assertChecksPassed } from "../../support/checks";
-import { beforeWithoutTimeout, removeAll, STACKED, withNewHosts } from "../../support/cluster";
+import { beforeWithoutTimeout, COMPACT, removeAll, withNewHosts } from "../../support/cluster";
 import { deleteLines, restoreLines, setLost } from "../../support/hostLines";
 import { kubectl, nodeNames } from "../../support/kubectl";
 import { editConfig, lab, progress } from "../../support/lab";
@@ -20,7 +20,7 @@ const cni = images && charts ? "calico" : "kube-router";
 describe(`examples/cluster outside the checkout, with the tarball as its dependency, and ${cni}`, function () {
   this.timeout(scaled(900) * 1000);
   this.bail(true);
-  withNewHosts({ ...STACKED, masters: 4, ...(cni === "calico" && { cni, images, charts }) });
+  withNewHosts({ ...COMPACT, masters: 4, ...(cni === "calico" && { cni, images, charts }) });
   let outside: Outside, project: string, engine: Engine;
 
   beforeWithoutTimeout(async () => {

@@ -1,0 +1,49 @@
+import { strict as assert } from "node:assert";
+import { COMPACT_WITH_SERVICES, MASTERS, withCluster } from "../../support/cluster";
+import { ha } from "../../support/ha";
+import { assertHosts } from "../../support/hostAssertions";
+import { kubectl, nodeNames } from "../../support/kubectl";
+import { assertUpChangesNothing, runOn } from "../../support/lab";
+import { assertTargets } from "../../support/prometheus";
+import { eventually } from "../../support/timeouts";
+
+async function succeeds(...words: string[]): Promise<void> {
+  const { code, output } = await ha(...words);
+  assert.equal(code, 0, output);
+}
+
+describe("three hosts with all roles, stacked etcd and all add-ons", () => {
+  withCluster(COMPACT_WITH_SERVICES);
+
+  it("have no scrape target that is down", () =>
+    eventually(120, () => assertTargets(3, { nodes: 3, balancers: 3 })));
+
+  it("are not changed by a further `up`", () => assertUpChangesNothing());
+
+  it("each run the agent that backs up volumes", async () => {
+    const ready = "jsonpath={.status.numberReady}";
+    await eventually(60, async () =>
+      assert.equal(await kubectl("-n", "velero", "get", "daemonset", "node-agent", "-o", ready), "3"),
+    );
+  });
+
+  it("reboot the one with the VIP by `ha reboot`", async () => {
+    const boot = () => runOn("m1", "cut -d ' ' -f 22 /proc/1/stat");
+    const before = await boot();
+    await succeeds("reboot", "m1");
+    assert.notEqual(await boot(), before);
+    await assertHosts(new Set(MASTERS));
+  });
+
+  it("restore etcd, and a node that the snapshot lacks is a worker again", async () => {
+    await kubectl("delete", "node", "m3");
+    await succeeds("backup", "now");
+    await kubectl("-n", "default", "create", "configmap", "newer");
+    await succeeds("restore", "--yes");
+    const found = await eventually(60, () => kubectl("-n", "default", "get", "configmaps", "-o", "name"));
+    assert(!found.includes("configmap/newer"), found);
+    assert.deepEqual(await nodeNames("node-role.kubernetes.io/worker"), MASTERS);
+    const taints = await kubectl("get", "nodes", "-o", "jsonpath={.items[*].spec.taints[*].key}");
+    assert.doesNotMatch(taints, /control-plane/);
+  });
+});
