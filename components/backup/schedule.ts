@@ -1,6 +1,6 @@
 import * as kubernetes from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { stringify } from "yaml";
+import { toYaml } from "../spec/yaml";
 import type { BackupSpec } from "../spec/types";
 import { BACKUP_NAMESPACE, OWN_NAMESPACE, TRUSTED_NAMESPACES } from "../spec/wellKnown";
 import { LOCATION, SCHEDULE } from "./names";
@@ -16,7 +16,7 @@ const SYSTEM_NAMESPACES = ["kube-public", "kube-node-lease", OWN_NAMESPACE, ...T
  *
  * @see https://velero.io/docs/v1.18/resource-filtering/#resource-policies
  */
-const VOLUME_POLICIES = stringify({
+const VOLUME_POLICIES = toYaml({
   version: "v1",
   volumePolicies: [{ conditions: { volumeTypes: ["emptyDir"] }, action: { type: "skip" } }],
 });

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { stringify } from "yaml";
+import { toYaml } from "../spec/yaml";
 import { TRUSTED_NAMESPACES } from "../spec/wellKnown";
 
 /**
@@ -8,7 +8,7 @@ import { TRUSTED_NAMESPACES } from "../spec/wellKnown";
  *
  * @see https://kubernetes.io/docs/reference/access-authn-authz/authentication/#anonymous-authenticator-configuration
  */
-export const AUTHENTICATION = stringify({
+export const AUTHENTICATION = toYaml({
   apiVersion: "apiserver.config.k8s.io/v1",
   kind: "AuthenticationConfiguration",
   anonymous: { enabled: true, conditions: ["/livez", "/readyz", "/healthz"].map((path) => ({ path })) },
@@ -19,7 +19,7 @@ export const AUTHENTICATION = stringify({
  *
  * @see https://kubernetes.io/docs/tasks/configure-pod-container/enforce-standards-admission-controller/
  */
-export const ADMISSION = stringify({
+export const ADMISSION = toYaml({
   apiVersion: "apiserver.config.k8s.io/v1",
   kind: "AdmissionConfiguration",
   plugins: [
@@ -47,7 +47,7 @@ export const ADMISSION = stringify({
  *
  * @see https://kubernetes.io/docs/tasks/debug/debug-cluster/audit/
  */
-export const AUDIT_POLICY = stringify({
+export const AUDIT_POLICY = toYaml({
   apiVersion: "audit.k8s.io/v1",
   kind: "Policy",
   omitStages: ["RequestReceived"],
@@ -95,7 +95,7 @@ export const AUDIT_POLICY = stringify({
  * only key "key1", so each key also decrypts under that name (see `keep_key_name` in scripts/keys.sh).
  */
 export function encryptionConfig(keys: readonly string[]): string {
-  return stringify({
+  return toYaml({
     apiVersion: "apiserver.config.k8s.io/v1",
     kind: "EncryptionConfiguration",
     resources: [

@@ -1,6 +1,6 @@
 import { PRE_STOP_SECONDS } from "../objects/pods";
 import { JOINER } from "../pki/pki";
-import { stringify } from "yaml";
+import { toYaml } from "../spec/yaml";
 import { OWN_NAMESPACE } from "../spec/wellKnown";
 
 /** Start of the annotation by which the package's namespace names a removed node; the node's name follows. */
@@ -157,7 +157,7 @@ export const BOOTSTRAP_OBJECTS = [
     data: { initialised: "true" },
   },
 ]
-  .map((object) => stringify(object))
+  .map((object) => toYaml(object))
   .join("---\n");
 
 /** systemd's unit of the approver of kubelets' serving certificates. */
@@ -202,7 +202,7 @@ WantedBy=multi-user.target
  *
  * @see https://kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-constraints/
  */
-export const COREDNS_PATCH = stringify({
+export const COREDNS_PATCH = toYaml({
   spec: {
     template: {
       spec: {

@@ -1,4 +1,4 @@
-import { stringify } from "yaml";
+import { toYaml } from "../spec/yaml";
 import { etcdEndpoints } from "../etcd/config";
 import { ETCD_IMAGE_REPOSITORY } from "../spec/artifacts";
 import type { ClusterSpec } from "../spec/types";
@@ -274,5 +274,5 @@ function argumentList(args: Record<string, string>) {
 }
 
 function documents(...all: object[]): string {
-  return all.map((document) => stringify(document)).join("---\n");
+  return all.map((document) => toYaml(document)).join("---\n");
 }

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { stringify } from "yaml";
+import { toYaml } from "../spec/yaml";
 import { QUORUM_SCRIPT } from "../host/quorumScript";
 import type { ClusterSpec } from "../spec/types";
 import { ETCD_METRICS_PORT } from "../spec/wellKnown";
@@ -27,7 +27,7 @@ export function etcdEndpoints({ hosts }: Pick<ClusterSpec, "hosts">): string[] {
 /** etcd's configuration file; "@host@", "@address@" and "@initial_cluster@" are filled in on the host. */
 export function etcdConfig(cluster: ClusterSpec): string {
   const { etcd } = cluster;
-  return stringify({
+  return toYaml({
     name: "@host@",
     "data-dir": "/var/lib/etcd",
     "listen-client-urls": "https://@address@:2379,https://127.0.0.1:2379",

@@ -1,4 +1,4 @@
-import { stringify } from "yaml";
+import { toYaml } from "../spec/yaml";
 import { LOG_COLLECTOR } from "../spec/wellKnown";
 import { COLLECTOR_HEALTH_PORT, COLLECTOR_METRICS_PORT, type LogStore } from "./names";
 
@@ -31,7 +31,7 @@ const RETRY = { enabled: true, max_elapsed_time: "0s" };
  * @see https://opentelemetry.io/docs/collector/configuration/
  */
 export function collectorConfig({ store, namespace }: CollectorConfigArgs): string {
-  return stringify({
+  return toYaml({
     extensions: {
       health_check: { endpoint: `\${env:POD_IP}:${COLLECTOR_HEALTH_PORT}` },
       file_storage: { directory: COLLECTOR_STATE, create_directory: true },

@@ -1,6 +1,6 @@
 import * as kubernetes from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { stringify } from "yaml";
+import { toYaml } from "../spec/yaml";
 import { PEER_DISCOVERY, service } from "../objects/service";
 import { LOKI_IMAGE, LOKI_REPLICAS_WITH_S3 } from "../spec/services";
 import type { LogsSpec } from "../spec/types";
@@ -78,7 +78,7 @@ export function lokiConfig(
   const { s3, retentionDays, memoryGiB } = logs;
   const replicated = s3 !== undefined;
   const objectStore = replicated ? "s3" : "filesystem";
-  return stringify({
+  return toYaml({
     // Off: all logs belong to one tenant.
     auth_enabled: false,
     server: {

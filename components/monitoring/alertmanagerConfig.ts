@@ -1,4 +1,4 @@
-import { stringify } from "yaml";
+import { toYaml } from "../spec/yaml";
 import type { ReceiversSpec } from "../spec/types";
 
 /** Folder of the receivers' secrets in Alertmanager's pods; each file has the name of its secret config key. */
@@ -14,7 +14,7 @@ export function alertmanagerConfig(receivers: ReceiversSpec): string {
   const operators = operatorsOf(receivers);
   const hasOperators = Object.keys(operators).length > 0;
   const { watchdog } = receivers;
-  return stringify({
+  return toYaml({
     route: {
       receiver: hasOperators ? "operators" : "none",
       // One message for all pods or nodes that the same fault hits.
@@ -59,8 +59,8 @@ function operatorsOf({ email, webhook, slack, pagerduty }: ReceiversSpec): Recor
     ...(email && {
       email_configs: [
         {
-          to: email.to,
-          from: email.from,
+          to: literal(email.to),
+          from: literal(email.from),
           smarthost: email.smarthost,
           send_resolved: true,
           ...(email.username !== undefined && { auth_username: email.username }),
@@ -73,7 +73,7 @@ function operatorsOf({ email, webhook, slack, pagerduty }: ReceiversSpec): Recor
       slack_configs: [
         {
           api_url_file: secretFile(slack.urlSecret),
-          channel: slack.channel,
+          channel: literal(slack.channel),
           send_resolved: true,
           title: "{{ .Status | toUpper }}: {{ .CommonLabels.alertname }}",
           text: "{{ range .Alerts }}{{ .Annotations.summary }}\n{{ .Annotations.description }}\n{{ end }}",
@@ -84,6 +84,11 @@ function operatorsOf({ email, webhook, slack, pagerduty }: ReceiversSpec): Recor
       pagerduty_configs: [{ routing_key_file: secretFile(pagerduty.routingKeySecret), send_resolved: true }],
     }),
   };
+}
+
+/** A text for a field that Alertmanager expands as a Go template. */
+function literal(text: string): string {
+  return text.replace(/\{{2,}/g, '{{ "$&" }}');
 }
 
 function secretFile(name: string): string {

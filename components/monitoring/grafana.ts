@@ -2,7 +2,7 @@ import * as kubernetes from "@pulumi/kubernetes";
 import type { types } from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
-import { stringify } from "yaml";
+import { toYaml } from "../spec/yaml";
 import { configAnnotation } from "../objects/fingerprint";
 import { LIVENESS, READINESS, RESTRICTED } from "../objects/pods";
 import { policyExceptions } from "../objects/policyExceptions";
@@ -92,7 +92,7 @@ export function grafana(
 /** Grafana's provisioning files: the data sources Prometheus and, if there is one, Loki; and the folder of the dashboards. */
 function provisioningFiles(namespace: string, loki: string | undefined): Record<string, string> {
   return {
-    "datasources.yaml": stringify({
+    "datasources.yaml": toYaml({
       apiVersion: 1,
       datasources: [
         {
@@ -119,7 +119,7 @@ function provisioningFiles(namespace: string, loki: string | undefined): Record<
             ]),
       ],
     }),
-    "dashboards.yaml": stringify({
+    "dashboards.yaml": toYaml({
       apiVersion: 1,
       providers: [{ name: "ha-kubernetes", type: "file", options: { path: DASHBOARDS_FOLDER } }],
     }),

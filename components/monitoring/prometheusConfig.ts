@@ -1,4 +1,4 @@
-import { stringify } from "yaml";
+import { toYaml } from "../spec/yaml";
 import { ALERTMANAGER, KUBE_STATE_METRICS, PROMETHEUS } from "./names";
 import type { NodePort, ScrapeTarget } from "../spec/scrapeTarget";
 import { API_SERVER_PORT, NODE_EXPORTER, NODE_EXPORTER_PORT } from "../spec/wellKnown";
@@ -35,7 +35,7 @@ const CONTROL_PLANE = "__meta_kubernetes_node_labelpresent_node_role_kubernetes_
  */
 export function prometheusConfig(args: PrometheusConfigArgs): string {
   const { namespace, scrapeIntervalSeconds: seconds } = args;
-  return stringify({
+  return toYaml({
     global: {
       scrape_interval: `${seconds}s`,
       // kube-state-metrics of a large cluster takes longer than the default of 10 s. Prometheus refuses a timeout above the interval.

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { stringify } from "yaml";
+import { toYaml } from "../spec/yaml";
 import type { ClusterSpec } from "../spec/types";
 import type { KeyPair } from "./certificates";
 
@@ -12,7 +12,7 @@ export function kubeconfig(
   const base64 = (text: string) => Buffer.from(text, "utf8").toString("base64");
   return pulumi.secret(
     pulumi.all([caPem, user.certPem, user.keyPem]).apply(([ca, cert, key]) =>
-      stringify({
+      toYaml({
         apiVersion: "v1",
         kind: "Config",
         clusters: [

@@ -49,11 +49,18 @@ export function ifAccepted<T>(read: () => T): T | undefined {
 }
 
 /** The schema without zod's wrappers for optional keys and defaults. */
-export function unwrapped(schema: z.core.$ZodType): z.core.$ZodType {
+function unwrapped(schema: z.core.$ZodType): z.core.$ZodType {
   let type = schema;
   while (type instanceof z.ZodOptional || type instanceof z.ZodDefault || type instanceof z.ZodPrefault)
     type = type.unwrap();
   return type;
+}
+
+/** The schema of a value as it is written: also without what is done to it before or after. */
+export function writtenAs(schema: z.core.$ZodType): z.core.$ZodType {
+  const type = unwrapped(schema);
+  if (type instanceof z.ZodPipe) return writtenAs(type.in instanceof z.ZodTransform ? type.out : type.in);
+  return type instanceof z.ZodReadonly ? writtenAs(type.unwrap()) : type;
 }
 
 /** Whether a value is an object with keys, not a list. */

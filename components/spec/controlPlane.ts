@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { ProfileName } from "./profiles";
 import { about, text, type DeepReadonly } from "./schemaHelpers";
-import { checkAddressOrName } from "./validators/addresses";
+import { checkSan } from "./validators/addresses";
 
 /** The API server's own defaults (apiserver server/config.go); upstream raises them above 500 nodes only. */
 const REQUESTS = { maxRequestsInflight: 400, maxMutatingRequestsInflight: 200 };
@@ -32,9 +32,9 @@ export const CONTROL_PLANE = {
 export const controlPlaneSchema = z
   .strictObject({
     extraSans: z
-      .array(text(checkAddressOrName))
+      .array(text(checkSan))
       .default([])
-      .meta(about("More names and addresses for the API servers' certificates.")),
+      .meta(about("More names and addresses for the API servers' certificates; a name may begin with `*.`.")),
   })
   .prefault({})
   .meta(about("Additions to the control plane."));

@@ -27,7 +27,10 @@ const URL_SECRET = "Name of the secret config key that holds its URL.";
 const receiversSchema = z.strictObject({
   email: z
     .strictObject({
-      to: text(checkMailAddress).meta(about("Address that gets the alerts.")),
+      to: z
+        .union([text(checkMailAddress), z.array(text(checkMailAddress)).min(1)])
+        .transform((to) => [to].flat().join(", "))
+        .meta(about("Address that gets the alerts, or a list of them.")),
       from: text(checkMailAddress).meta(about("Address of the sender.")),
       smarthost: text(checkHostAndPort).meta(about("Mail server, host:port; it must offer TLS.")),
       username: z.string().min(1).optional().meta(about("User at the mail server.")),

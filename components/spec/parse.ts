@@ -1,5 +1,6 @@
 import { acceptedParts, isGroup } from "./acceptedParts";
 import { artifactsRules, artifactSource } from "./artifactSource";
+import { asTyped } from "./asTyped";
 import { backupRule, backupSpec } from "./backup";
 import { changesSince } from "./changes";
 import { controlPlaneSpec, NODE_SETTINGS } from "./controlPlane";
@@ -90,7 +91,10 @@ export function parseCluster(input: unknown, { builtWith, ownCas }: ParseOptions
 export function parseServices(input: unknown): ServicesSpec {
   const { config, errors: ofSchema } = readConfig(servicesSchema, input);
   // A rule ends where it asks for hosts, as they are missing here.
-  const withoutHosts = acceptedParts(clusterSchema, { ...(isGroup(input) ? input : {}), hosts: undefined });
+  const withoutHosts = acceptedParts(
+    clusterSchema,
+    asTyped(clusterSchema, { ...(isGroup(input) ? input : {}), hosts: undefined }),
+  );
   const ofRules = applyRules(SERVICE_RULES, withoutHosts, false);
   const errors = [...ofSchema, ...ofRules.errors];
   if (errors.length > 0) throw new ConfigError(errors, "services");

@@ -18,6 +18,8 @@ export interface ValueError {
   readonly cure: string;
   /** The value may be a secret in the wrong place, and is not printed. */
   readonly hidden?: boolean;
+  /** The value that is plainly meant, such as a DNS name in lower case. It is taken instead, if it is valid. */
+  readonly meant?: string;
 }
 
 /** Longest value that is printed in full; longer ones lose their middle. */

@@ -15,7 +15,7 @@ import { about, byProfile, text } from "./schemaHelpers";
 import { sshSchema } from "./ssh";
 import { storageSchema } from "./storage";
 import { checkLabel, checkPreflight } from "./validators/names";
-import { DEFAULT_KUBERNETES_VERSION } from "./versions";
+import { checkVersionForm, DEFAULT_KUBERNETES_VERSION } from "./versions";
 
 /** The config object `ha-kubernetes:cluster`, in the operator's words; the description of each key is its documentation. */
 export const clusterSchema = z
@@ -34,11 +34,9 @@ export const clusterSchema = z
         ),
       ),
     architecture: z.enum(["amd64", "arm64"]).default("amd64").meta(about("CPU architecture of all hosts.")),
-    kubernetesVersion: text()
+    kubernetesVersion: text(checkVersionForm)
       .default(DEFAULT_KUBERNETES_VERSION)
-      .meta(
-        about("Exact version, without a leading v. Without this key a running cluster keeps its version."),
-      ),
+      .meta(about("Exact version. Without this key a running cluster keeps its version.")),
     endpoint: endpointSchema,
     loadBalancer: loadBalancerSchema,
     network: networkSchema,

@@ -1,16 +1,19 @@
 import { z } from "zod";
-import { acceptedParts, isGroup, unwrapped } from "./acceptedParts";
-import { showValue, type Problem } from "./problems";
+import { acceptedParts, isGroup } from "./acceptedParts";
+import { asTyped, isPending, RespeltNumber } from "./asTyped";
+import { showValue, type Problem, type ValueError } from "./problems";
+import { formatPath, keysAt, placesFor, schemaAt, type Path } from "./schemaPaths";
 import { suggest } from "./suggest";
+import { unitOf } from "./units";
 
-type Path = readonly PropertyKey[];
 type Issue = z.core.$ZodIssue;
 
 /** A config, and everything that its schema refuses: types, unknown and missing keys, and each value by itself. */
 export function readConfig<S extends z.ZodObject>(
   schema: S,
-  input: unknown,
+  typed: unknown,
 ): { config: z.output<S>; errors: Problem[] } {
+  const input = asTyped(schema, typed);
   const result = schema.safeParse(input);
   if (result.success) return { config: result.data, errors: [] };
   const errors = withoutMisspelt(schema, result.error.issues, input).flatMap((issue) =>
@@ -19,14 +22,14 @@ export function readConfig<S extends z.ZodObject>(
   return { config: acceptedParts(schema, input), errors };
 }
 
-/** A missing key is not reported if the same group has a misspelt one that was probably meant. */
+/** A missing key is not reported if a misspelt or misplaced one was probably meant. */
 function withoutMisspelt(schema: z.ZodObject, issues: readonly Issue[], input: unknown): Issue[] {
   const meant = new Set(
     issues.flatMap((issue) =>
       issue.code === "unrecognized_keys"
-        ? issue.keys.map((key) =>
-            formatPath(schema, [...issue.path, suggest(key, keysAt(schema, issue.path)) ?? ""]),
-          )
+        ? issue.keys
+            .flatMap((key) => placesFor(schema, issue.path, key))
+            .map((place) => formatPath(schema, place))
         : [],
     ),
   );
@@ -44,6 +47,33 @@ function describe(schema: z.ZodObject, issue: Issue, value: unknown): Problem[] 
   if (value === undefined && issue.code !== "unrecognized_keys") {
     return problem("is missing", `add it: ${descriptionAt(schema, issue.path)}`);
   }
+  if (value instanceof RespeltNumber)
+    return [
+      {
+        path,
+        value: value.typed,
+        message: `is read by YAML as the number ${value.value}`,
+        cure: cureNumber(schema, issue.path, value.typed),
+      },
+    ];
+  if (isPending(value))
+    return [
+      {
+        path,
+        value: "",
+        message: "is an Output or a promise, whose value is not there yet",
+        cure: "give the config to clusterFromConfig, which waits for it",
+      },
+    ];
+  if (value === null && issue.code !== "unrecognized_keys")
+    return [
+      {
+        path,
+        value: "",
+        message: "has no value",
+        cure: `write one, or delete the line. A value that begins with # needs quotes, such as "#alerts": YAML reads it as a comment`,
+      },
+    ];
   switch (issue.code) {
     case "unrecognized_keys":
       return issue.keys.map((key) => unknownKey(schema, issue.path, key, value));
@@ -55,11 +85,25 @@ function describe(schema: z.ZodObject, issue: Issue, value: unknown): Problem[] 
         near === undefined ? "write one of these" : `did you mean ${near}?`,
       );
     }
-    case "invalid_type":
-      return problem(
-        `is ${kindOf(value, issue.expected)} where ${KINDS[issue.expected] ?? issue.expected} is needed`,
-        cureType(issue.expected, value),
+    case "invalid_type": {
+      const { message, cure } = wrongType(schema, issue.path, issue.expected, value);
+      return problem(message, cure);
+    }
+    case "invalid_union": {
+      if (issue.errors.length === 0) return problem(issue.message, descriptionAt(schema, issue.path));
+      // The faults of the option that has the value's type.
+      const fitting = issue.errors.find(
+        (faults) =>
+          !faults.some(
+            ({ code, path: at }) =>
+              at.length === 0 &&
+              (code === "invalid_type" || (code === "invalid_value" && typeof value === "object")),
+          ),
       );
+      return (fitting ?? issue.errors[0] ?? []).flatMap((fault) =>
+        describe(schema, { ...fault, path: [...issue.path, ...fault.path] }, valueAt(value, fault.path)),
+      );
+    }
     case "too_small":
       return issue.inclusive === false
         ? problem(`is not more than ${issue.minimum}`, `write more than ${issue.minimum}`)
@@ -77,12 +121,16 @@ function describe(schema: z.ZodObject, issue: Issue, value: unknown): Problem[] 
 
 function unknownKey(schema: z.ZodObject, path: Path, key: string, group: unknown): Problem {
   const known = keysAt(schema, path);
-  const near = suggest(key, known);
+  const places = placesFor(schema, path, key).map((place) => formatPath(schema, place));
+  const near = suggest(key, known) ?? places.join(" or ");
+  const value = isGroup(group) ? group[key] : undefined;
+  const secret = typeof value === "string" && /password|token|secret/i.test(key);
+  const nested = key.includes(".") ? " Each part is a key of its own, indented below the one before" : "";
   return {
     path: formatPath(schema, [...path, key]),
-    value: showValue(isGroup(group) ? group[key] : undefined),
+    value: secret ? "(a text, not printed)" : showValue(value instanceof RespeltNumber ? value.value : value),
     message: "stands at a key that doesn't exist",
-    cure: near === undefined ? `delete it, or use one of ${known.join(", ")}` : `did you mean ${near}?`,
+    cure: near === "" ? `delete it, or use one of ${known.join(", ")}` : `did you mean ${near}?${nested}`,
   };
 }
 
@@ -92,11 +140,11 @@ const KINDS: Partial<Record<string, string>> = {
   int: "a whole number",
   boolean: "true or false",
   object: "a group of keys",
+  record: "a group of keys",
   array: "a list",
 };
 
 function kindOf(value: unknown, expected: string): string {
-  if (value === null) return "empty";
   if (Array.isArray(value)) return "a list";
   if (typeof value === "number") return expected === "int" ? "a fraction" : "a number";
   return typeof value === "boolean" ? "a boolean" : (KINDS[typeof value] ?? typeof value);
@@ -107,22 +155,25 @@ function round(value: number, step: number): number {
   return Number((Math.round(value / step) * step).toPrecision(12));
 }
 
-function cureType(expected: string, value: unknown): string {
-  if (expected === "string" && typeof value === "boolean") {
-    return 'YAML reads a bare y, n, yes, no, on, off, true or false as a boolean: put it in quotes, for example "n"';
-  }
-  if (expected === "string" && typeof value === "number") return `put it in quotes: "${value}"`;
-  if (typeof value === "string" && ["number", "int", "boolean"].includes(expected))
-    return `write it without quotes`;
-  return `write ${KINDS[expected] ?? expected}, or delete the key`;
+function wrongType(schema: z.ZodObject, path: Path, expected: string, value: unknown): ValueError {
+  const needed = KINDS[expected] ?? expected;
+  const message = `is ${kindOf(value, expected)} where ${needed} is needed`;
+  if (expected === "string" && typeof value === "number")
+    return { message, cure: cureNumber(schema, path, String(value)) };
+  const unit = unitOf(String(path.at(-1)));
+  if (typeof value === "string" && unit !== undefined)
+    return {
+      message,
+      cure: `write the number of ${unit.endsWith("iB") ? unit : unit.toLowerCase()}, without a unit`,
+    };
+  return { message, cure: `write ${needed}, or delete the key` };
 }
 
-/** A path as in the file: "hosts[3].address"; the whole object is its schema's title: "ha-kubernetes:cluster". */
-function formatPath(schema: z.ZodObject, path: Path): string {
-  if (path.length === 0) return schema.meta()?.title ?? "";
-  return path
-    .map((key, i) => (typeof key === "number" ? `[${key}]` : `${i > 0 ? "." : ""}${String(key)}`))
-    .join("");
+/** Advice for a number where text is needed: quotes, unless that text would be refused next. */
+function cureNumber(schema: z.ZodObject, path: Path, typed: string): string {
+  const [issue] = z.safeParse(schemaAt(schema, path) ?? z.string(), typed).error?.issues ?? [];
+  const cure: unknown = issue?.code === "custom" ? issue.params?.["cure"] : undefined;
+  return typeof cure === "string" ? cure : `put it in quotes, as it is written, such as "${typed}"`;
 }
 
 function valueAt(input: unknown, path: Path): unknown {
@@ -130,20 +181,6 @@ function valueAt(input: unknown, path: Path): unknown {
     (value, key) => (isGroup(value) || Array.isArray(value) ? Reflect.get(value, key) : undefined),
     input,
   );
-}
-
-function schemaAt(root: z.ZodObject, path: Path): z.core.$ZodType | undefined {
-  return path.reduce<z.core.$ZodType | undefined>((schema, key) => {
-    const type = schema === undefined ? undefined : unwrapped(schema);
-    if (type instanceof z.ZodObject) return (type.shape as Record<string, z.core.$ZodType>)[String(key)];
-    return type instanceof z.ZodArray ? type.element : undefined;
-  }, root);
-}
-
-function keysAt(root: z.ZodObject, path: Path): string[] {
-  const schema = schemaAt(root, path);
-  const type = schema === undefined ? undefined : unwrapped(schema);
-  return type instanceof z.ZodObject ? Object.keys(type.shape) : [];
 }
 
 function descriptionAt(root: z.ZodObject, path: Path): string {

@@ -30,8 +30,8 @@ export function text(check?: (value: string) => ValueError | undefined) {
   return z.string().superRefine((value, context) => {
     const error = check?.(value);
     if (error === undefined) return;
-    const { message, cure, hidden } = error;
-    context.addIssue({ code: "custom", message, params: { cure, hidden } });
+    const { message, ...params } = error;
+    context.addIssue({ code: "custom", message, params });
   });
 }
 

@@ -101,9 +101,6 @@ export function checkKubernetesVersion(
   version: string,
   source: ClusterConfig["artifacts"]["source"],
 ): ValueError | undefined {
-  if (version.startsWith("v")) {
-    return { message: 'begins with "v"', cure: `write "${version.slice(1)}"` };
-  }
   if (PINNED_VERSIONS.includes(version)) return undefined;
   if (BUNDLE_ONLY_VERSIONS.includes(version)) {
     return source === "bundle"
@@ -113,11 +110,18 @@ export function checkKubernetesVersion(
           cure: `make a bundle and set artifacts.source to bundle, or choose ${DEFAULT_KUBERNETES_VERSION}`,
         };
   }
-  const near = KUBERNETES_VERSIONS.find((v) => minorOf(v) === minorOf(version)) ?? DEFAULT_KUBERNETES_VERSION;
-  return {
-    message: `is not a supported version (${ranges()})`,
-    cure: `write "${near}"`,
-  };
+  return unsupported(version, source === "bundle" ? KUBERNETES_VERSIONS : PINNED_VERSIONS);
+}
+
+/** Validates that a Kubernetes version has three numbers. */
+export function checkVersionForm(text: string): ValueError | undefined {
+  const meant = text.replace(/^v/i, "");
+  return /^\d+\.\d+\.\d+$/.test(text) ? undefined : { ...unsupported(meant, PINNED_VERSIONS), meant };
+}
+
+function unsupported(version: string, choices: readonly string[]): ValueError {
+  const near = choices.find((v) => minorOf(v) === minorOf(version)) ?? DEFAULT_KUBERNETES_VERSION;
+  return { message: `is not a supported version (${ranges()})`, cure: `write "${near}"` };
 }
 
 /** "1.36" of "1.36.4". */

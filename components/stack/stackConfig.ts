@@ -1,3 +1,4 @@
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { chartOf, type ChartName } from "../charts/charts";
@@ -6,6 +7,7 @@ import type { ExistingCa } from "../pki/certificates";
 import type { ClusterKeys } from "../pki/clusterKeys";
 import { secretNames } from "../spec/secretNames";
 import type { ClusterSpec } from "../spec/types";
+import { withRespeltNumbers } from "./respeltNumbers";
 
 /** Namespace of the package's keys in a stack's config, whatever the project is called. `ha` reads them there too. */
 const NAMESPACE = "ha-kubernetes";
@@ -19,7 +21,11 @@ export class StackConfig {
 
   /** The cluster as the operator has written it. */
   cluster(): unknown {
-    return this.config.requireObject("cluster");
+    const cluster = this.config.requireObject("cluster");
+    const file = `Pulumi.${pulumi.getStack()}.yaml`;
+    return existsSync(file)
+      ? withRespeltNumbers(cluster, readFileSync(file, "utf8"), `${NAMESPACE}:cluster`)
+      : cluster;
   }
 
   /** The charts' files, if the config names another directory than charts/ for them. */

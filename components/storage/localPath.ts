@@ -2,7 +2,7 @@ import { join } from "node:path";
 import * as kubernetes from "@pulumi/kubernetes";
 import type { types } from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { stringify } from "yaml";
+import { toYaml } from "../spec/yaml";
 import { shellFile } from "../host";
 import { clusterAccount } from "../objects/account";
 import { privilegedNamespace } from "../objects/namespace";
@@ -83,7 +83,7 @@ export function localPathFiles(folder: string): Record<string, string> {
     "config.json": `${JSON.stringify({ nodePathMap: [{ node: "DEFAULT_PATH_FOR_NON_LISTED_NODES", paths: [folder] }] })}\n`,
     setup: script("setup.sh"),
     teardown: script("teardown.sh"),
-    "helperPod.yaml": stringify(HELPER_POD),
+    "helperPod.yaml": toYaml(HELPER_POD),
   };
 }
 

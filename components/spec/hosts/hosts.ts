@@ -8,6 +8,7 @@ import { checkAddressOrName, checkIpv4 } from "../validators/addresses";
 import { checkLabelValue, checkNodeName, checkUser } from "../validators/names";
 import { capacity } from "./capacity";
 import { counts } from "./counts";
+import { identityRules } from "./identities";
 import { placement } from "./placement";
 
 const hostSchema = z.strictObject({
@@ -89,6 +90,7 @@ export const hostRules: readonly Rule[] = [
   counts,
   duplicates("name"),
   duplicates("address"),
+  ...identityRules,
   lostHosts,
   placement,
   capacity,

@@ -21,6 +21,11 @@ export function checkIpv4(text: string): ValueError | undefined {
     };
   }
   const address = parseIpv4(text);
+  const [, bare = "", more = ""] = /^(?:\w+:\/\/)?([\d.]+)([/:]\d*)?\/?$/.exec(text) ?? [];
+  if (address === undefined && parseIpv4(bare) !== undefined) {
+    const port = more.startsWith(":") ? "; a port has a key of its own" : "";
+    return { message: "is more than an address", cure: `write ${bare}${port}` };
+  }
   if (address === undefined) {
     return {
       message: "is not an IPv4 address",
@@ -65,14 +70,29 @@ export function checkDnsName(text: string): ValueError | undefined {
       cure: "write a name, such as k8s-api.example.com",
     };
   }
-  return text.length <= NAME_LIMIT && text.split(".").every((label) => checkLabel(label) === undefined)
-    ? undefined
-    : { message: "is not a lower-case DNS name", cure: "write a name, such as k8s-api.example.com" };
+  if (isDnsName(text)) return undefined;
+  const meant = text.toLowerCase().replace(/\.$/, "");
+  const [, bare = ""] = /^(?:\w+:\/\/)?([^/:]+)(?::\d+)?\/?$/.exec(meant) ?? [];
+  return bare !== meant && isDnsName(bare) && parseIpv4(bare) === undefined
+    ? { message: "is more than a DNS name", cure: `write ${bare}` }
+    : { message: "is not a lower-case DNS name", cure: "write a name, such as k8s-api.example.com", meant };
+}
+
+function isDnsName(text: string): boolean {
+  return text.length <= NAME_LIMIT && text.split(".").every((label) => checkLabel(label) === undefined);
 }
 
 /** Validates something that may be an IPv4 address or a DNS name. */
 export function checkAddressOrName(text: string): ValueError | undefined {
-  return text.includes(":") || /^[\d.]+$/.test(text) ? checkIpv4(text) : checkDnsName(text);
+  const address = IPv6.isValid(text) || /^(\w+:\/\/)?[\d.]+([/:]|$)/.test(text);
+  return address ? checkIpv4(text) : checkDnsName(text);
+}
+
+/** Validates a name or address for a certificate; a name may begin with a wildcard, as in *.example.com. */
+export function checkSan(text: string): ValueError | undefined {
+  if (!text.startsWith("*.")) return checkAddressOrName(text);
+  const error = checkDnsName(text.slice(2));
+  return error?.meant === undefined ? error : { ...error, meant: `*.${error.meant}` };
 }
 
 /** Validates a server's address with its port, such as `example`. */
@@ -80,7 +100,7 @@ export function checkHostAndPort(text: string, example = "mail.example.com:587")
   const [, host = "", port = ""] = /^(.+):(\d{1,5})$/.exec(text) ?? [];
   return checkAddressOrName(host) === undefined && Number(port) >= 1 && Number(port) <= 65535
     ? undefined
-    : { message: "is not a server with a port", cure: `write it like ${example}` };
+    : { message: "is not a server with a port", cure: `write it like ${example}`, meant: text.toLowerCase() };
 }
 
 /** Validates a base address that hosts fetch from. */
@@ -92,6 +112,12 @@ export function checkBaseUrl(text: string): ValueError | undefined {
       cure: "write it like https://mirror.example.com/k8s",
     };
   }
+  // The URL parser drops or encodes these, but hosts get the text as it is.
+  if (/[\s\p{Cc}"\\<>{}]/u.test(text))
+    return {
+      message: 'has a blank or one of " \\ < > { }, which no URL has',
+      cure: "take it out, or write it percent-encoded, such as %20",
+    };
   return url.username === "" && url.password === ""
     ? undefined
     : {
@@ -102,7 +128,10 @@ export function checkBaseUrl(text: string): ValueError | undefined {
 
 /** Validates a mail address. */
 export function checkMailAddress(text: string): ValueError | undefined {
-  return /^[^\s@]+@[^\s@]+\.[^\s@.]+$/.test(text)
-    ? undefined
-    : { message: "is not a mail address", cure: "write it like operators@example.com" };
+  if (/^[^\s@]+@[^\s@]+\.[^\s@.]+$/.test(text)) return undefined;
+  const [, bare] = /<([^\s@]+@[^\s@]+\.[^\s@.]+)>$/.exec(text) ?? [];
+  return {
+    message: "is not a mail address",
+    cure: bare === undefined ? "write it like operators@example.com" : `write ${bare}`,
+  };
 }

@@ -22,6 +22,12 @@ export function checkHostKey(text: string): ValueError | undefined {
   }
   const words = text.trim().split(/\s+/);
   const [type = "", body] = words;
+  const known = TYPES.includes(type) ? undefined : keyOfKnownHost(text);
+  if (known !== undefined)
+    return {
+      ...(checkHostKey(known) ?? { message: "is a line of known_hosts", cure: `write ${known}` }),
+      meant: known,
+    };
   if (type === "ssh-rsa") {
     // pulumi-command (connection.go) requests the pinned key's type by name, which for RSA means a signature with SHA-1.
     return {
@@ -33,7 +39,7 @@ export function checkHostKey(text: string): ValueError | undefined {
     return words.some((word) => TYPES.includes(word))
       ? {
           message: "does not begin with the key's type",
-          cure: "leave out the host names and options before it",
+          cure: "write one key of this host, without what stands before it; the key of a line with @cert-authority or @revoked is not the host's",
         }
       : { message: `is no host key of a type in use (${TYPES.join(", ")})`, cure: FETCH };
   }
@@ -43,6 +49,18 @@ export function checkHostKey(text: string): ValueError | undefined {
     return { message: "is cut off or is not base64", cure: FETCH };
   }
   return checkFields(type, readFields(bytes));
+}
+
+/** The best key in lines of known_hosts or ssh-keyscan, if all are of one host. A line with a marker, such as @revoked, pins no key. */
+function keyOfKnownHost(text: string): string | undefined {
+  const lines = text
+    .split("\n")
+    .map((line) => line.trim().split(/\s+/))
+    .filter(([host = ""]) => host !== "" && !host.startsWith("#"));
+  if (new Set(lines.map(([host]) => host)).size !== 1) return undefined;
+  return [...TYPES, "ssh-rsa"]
+    .flatMap((type) => lines.filter((words) => words[1] === type))
+    .map((words) => words.slice(1, 3).join(" "))[0];
 }
 
 /** The key as it is pinned: type and body, without a comment. */

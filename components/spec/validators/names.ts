@@ -33,6 +33,12 @@ function nearestLabel(text: string): string {
  * name into the label `kubernetes.io/hostname`, whose value has at most 63.
  */
 export function checkNodeName(text: string): ValueError | undefined {
+  const error = nodeNameError(text);
+  // The kubelet too takes a host's name in lower case.
+  return error && { ...error, meant: text.toLowerCase().replace(/\.$/, "") };
+}
+
+function nodeNameError(text: string): ValueError | undefined {
   const labels = text.split(".");
   const [first = ""] = labels;
   if (labels.length === 1) return checkLabel(text);
@@ -144,7 +150,11 @@ export function checkPreflight(text: string): ValueError | undefined {
 export function checkChannel(text: string): ValueError | undefined {
   return /^[#@][^\s#@]+$/.test(text)
     ? undefined
-    : { message: "is not a channel", cure: 'write it in quotes, such as "#alerts"' };
+    : {
+        message: "is not a channel",
+        cure: 'write it in quotes, such as "#alerts"',
+        ...(/^[a-z][-\w]*$/.test(text) && { meant: `#${text}` }),
+      };
 }
 
 /** Validates an image reference with its registry and an exact tag, so that every host pulls the same image. */
@@ -163,5 +173,9 @@ export function checkImage(text: string): ValueError | undefined {
 export function checkSha256(text: string): ValueError | undefined {
   return /^[0-9a-f]{64}$/.test(text)
     ? undefined
-    : { message: "is not a sha256 (64 hex digits in lower case)", cure: "sha256sum manifest.txt" };
+    : {
+        message: "is not a sha256 (64 hex digits in lower case)",
+        cure: "sha256sum manifest.txt",
+        meant: text.toLowerCase().replace(/^sha256:|\s+\*?manifest\.txt$/g, ""),
+      };
 }

@@ -6,6 +6,7 @@ export function checkFolder(text: string): ValueError | undefined {
     return {
       message: "is not an absolute path of letters, digits, - _ and . without a slash at its end",
       cure: "write it like /var/lib/local-path",
+      meant: withoutLastSlash(text),
     };
   }
   return !SYSTEM_FOLDERS.test(text)
@@ -14,6 +15,10 @@ export function checkFolder(text: string): ValueError | undefined {
         message: "is a folder of the host's system",
         cure: "choose one that holds nothing else, such as /var/lib/local-path",
       };
+}
+
+function withoutLastSlash(path: string): string {
+  return path.replace(/\/+$/, "");
 }
 
 /** Folders whose content the system or Kubernetes itself owns. */
@@ -27,6 +32,7 @@ export function checkShare(text: string): ValueError | undefined {
     : {
         message: "is not an absolute path of letters, digits, - _ and . without a slash at its end",
         cure: "write it like /srv/kubernetes",
+        meant: withoutLastSlash(text),
       };
 }
 
@@ -54,6 +60,7 @@ export function checkPrefix(text: string): ValueError | undefined {
     : {
         message: "is not a folder in a bucket (letters, digits, - _ and ., no slash at either end)",
         cure: "write it like clusters/prod",
+        meant: withoutLastSlash(text).replace(/^\//, ""),
       };
 }
 
@@ -61,7 +68,11 @@ export function checkPrefix(text: string): ValueError | undefined {
 export function checkFsid(text: string): ValueError | undefined {
   return /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(text)
     ? undefined
-    : { message: "is not the fsid of a Ceph cluster (a UUID in lower case)", cure: "ceph fsid" };
+    : {
+        message: "is not the fsid of a Ceph cluster (a UUID in lower case)",
+        cure: "ceph fsid",
+        meant: text.toLowerCase(),
+      };
 }
 
 /** Validates the name of a pool of Ceph. */
@@ -77,6 +88,7 @@ export function checkCephUser(text: string): ValueError | undefined {
     return {
       message: "begins with its type, which the driver puts there itself",
       cure: `write ${text.slice(7)}`,
+      meant: text.slice(7),
     };
   }
   return CEPH_NAME.test(text)
