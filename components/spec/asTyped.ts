@@ -83,7 +83,7 @@ function asList({ element }: z.ZodArray, value: unknown, key: string): unknown {
   return items.flatMap((item) => {
     const whole = asTyped(element, item, key) ?? item;
     if (typeof item !== "string" || accepts(element, whole)) return [whole];
-    const words = item.split(/[,;\s]+/).filter((word) => word !== "");
+    const words = item.split(/[,;]/).filter((word) => word.trim() !== "");
     const parts = words.map((word) => asTyped(element, word, key));
     return parts.length > 0 && parts.every((part) => accepts(element, part)) ? parts : [whole];
   });

@@ -20,6 +20,7 @@ interface Part {
   readonly properties?: Readonly<Record<string, Part>>;
   readonly required?: readonly string[];
   readonly items?: Part;
+  readonly anyOf?: readonly Part[];
 }
 
 /** The table of every config key: key, type, default, meaning; Markdown, for docs/config.md. */
@@ -135,6 +136,7 @@ function* keys(prefix: string, group: Part): Generator<[string, Part, boolean]> 
 }
 
 function typeName(part: Part): string {
+  if (part.anyOf !== undefined) return part.anyOf.map(typeName).join(", or ");
   if (part.enum !== undefined) return part.enum.join(", ");
   if (part.properties !== undefined) return "group";
   if (part.items !== undefined) return `list of ${part.items.properties === undefined ? "texts" : "groups"}`;

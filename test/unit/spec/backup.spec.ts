@@ -37,7 +37,7 @@ describe("backup in the config", () => {
     deepEqual(
       problemsOf(
         withBackup({
-          s3: { ...s3, bucket: "s3://Backups", prefix: "/prod/", caCert: "no certificate" },
+          s3: { ...s3, bucket: "s3://Backups", prefix: "my prod", caCert: "no certificate" },
           schedule: "30 24 * * *",
           excludedNamespaces: ["Scratch"],
         }),

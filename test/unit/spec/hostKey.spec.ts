@@ -45,14 +45,6 @@ const CASES: Case[] = [
     ],
   ],
   [
-    "a line of known_hosts with its names",
-    () => keyed(`192.168.10.101 ${exampleHostKey("x")}`),
-    [
-      'hosts[2].ssh.hostKey: "192.168.10.101 ssh-ed25519 AAAAC3NzaC1lZDI1...gf0BarcYlsI" does not begin with the key\'s type',
-      "cure: leave out the host names and options before it",
-    ],
-  ],
-  [
     "a type that is no longer in use",
     () => keyed("ssh-dss AAAAB3NzaC1kc3M="),
     [

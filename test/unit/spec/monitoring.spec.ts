@@ -186,14 +186,14 @@ describe("services in the config", () => {
     const lines = problemsOf(
       goodConfig({
         monitoring: {
-          receivers: { webhook: { urlSecret: url }, slack: { urlSecret: "alertSlack", channel: "alerts" } },
+          receivers: { webhook: { urlSecret: url }, slack: { urlSecret: "alertSlack", channel: "a b" } },
         },
       }),
     );
     deepEqual(lines, [
       "monitoring.receivers.webhook.urlSecret: (a text, not printed) is not the name of a config key; if it is the secret itself, treat it as leaked",
       "cure: pulumi config set --secret alertWebhook, and write alertWebhook here",
-      'monitoring.receivers.slack.channel: "alerts" is not a channel',
+      'monitoring.receivers.slack.channel: "a b" is not a channel',
       'cure: write it in quotes, such as "#alerts"',
     ]);
   });

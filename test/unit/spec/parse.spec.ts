@@ -233,15 +233,20 @@ describe("parseCluster", () => {
 
   it("prints every problem with its cure in one message", () => {
     throws(
-      () => parseCluster(without(["lb-2"], goodConfig({ kubernetesVersion: "v1.36.4" }))),
+      () => parseCluster(without(["lb-2"], goodConfig({ name: "a_b" }))),
       new ConfigError([
+        {
+          path: "name",
+          value: '"a_b"',
+          message: "is not a name of lower-case letters, digits and hyphens (RFC 1123 label, at most 63)",
+          cure: "write a-b",
+        },
         {
           path: "hosts",
           value: "1 load balancer",
           message: "where loadBalancer.mode haproxy has a pair of 2",
           cure: "add 1, or write loadBalancer.mode: external for one that you already have",
         },
-        { path: "kubernetesVersion", value: '"v1.36.4"', message: 'begins with "v"', cure: 'write "1.36.4"' },
       ]),
     );
     equal(

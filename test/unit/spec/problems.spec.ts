@@ -24,8 +24,8 @@ describe("a value in a message", () => {
 
   it("names the type that is needed", () => {
     equal(
-      problemsOf(goodConfig({ loadBalancer: { nopreempt: 1 } })).join(" / "),
-      "loadBalancer.nopreempt: 1 is a number where true or false is needed / cure: write true or false, or delete the key",
+      problemsOf(goodConfig({ loadBalancer: { nopreempt: 2 } })).join(" / "),
+      "loadBalancer.nopreempt: 2 is a number where true or false is needed / cure: write true or false, or delete the key",
     );
   });
 });

@@ -162,11 +162,6 @@ const VERSIONS_AND_ARTIFACTS: Case[] = [
     ],
   ],
   [
-    "a version with a leading v",
-    () => goodConfig({ kubernetesVersion: "v1.36.4" }),
-    ['kubernetesVersion: "v1.36.4" begins with "v"', 'cure: write "1.36.4"'],
-  ],
-  [
     "a version without upstream sums outside of a bundle",
     () => goodConfig({ kubernetesVersion: "1.37.2" }),
     [

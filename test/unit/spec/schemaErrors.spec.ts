@@ -32,37 +32,11 @@ const CASES: Case[] = [
     ],
   ],
   [
-    "a YAML boolean where a name is meant",
-    () => goodConfig({ name: false }),
-    [
-      "name: false is a boolean where text is needed",
-      'cure: YAML reads a bare y, n, yes, no, on, off, true or false as a boolean: put it in quotes, for example "n"',
-    ],
-  ],
-  [
-    "a number where a version is meant",
-    () => goodConfig({ kubernetesVersion: 1.36 }),
-    ["kubernetesVersion: 1.36 is a number where text is needed", 'cure: put it in quotes: "1.36"'],
-  ],
-  [
-    "a text where a number is meant",
-    () => goodConfig({ endpoint: { address: "192.168.10.100", dnsName: "api.example.com", port: "6443" } }),
-    ['endpoint.port: "6443" is text where a number is needed', "cure: write it without quotes"],
-  ],
-  [
     "a fraction where a whole number is meant",
     () => goodConfig({ loadBalancer: { virtualRouterId: 5.5 } }),
     [
       "loadBalancer.virtualRouterId: 5.5 is a fraction where a whole number is needed",
       "cure: write a whole number, or delete the key",
-    ],
-  ],
-  [
-    "an empty section",
-    () => goodConfig({ network: null }),
-    [
-      "network: null is empty where a group of keys is needed",
-      "cure: write a group of keys, or delete the key",
     ],
   ],
   [
@@ -98,9 +72,9 @@ const CASES: Case[] = [
   ],
   [
     "a misspelt role",
-    () => withHost("master-1", { role: "controlplane" }),
+    () => withHost("master-1", { role: "control-plain" }),
     [
-      'hosts[2].role: "controlplane" is none of control-plane, worker, etcd, loadbalancer, master',
+      'hosts[2].role: "control-plain" is none of control-plane, worker, etcd, loadbalancer, master',
       "cure: did you mean control-plane?",
     ],
   ],

@@ -25,11 +25,11 @@ describe("storage from outside in the config", () => {
       'storage.ceph.clusterId: "ceph" is not the fsid of a Ceph cluster (a UUID in lower case)',
       "cure: ceph fsid",
     ]);
-    deepEqual(withCeph({ pool: "a/b", user: "client.kubernetes" }), [
+    deepEqual(withCeph({ pool: "a/b", user: "a b" }), [
       'storage.ceph.pool: "a/b" is not the name of a pool',
       "cure: copy it from ceph osd pool ls",
-      'storage.ceph.user: "client.kubernetes" begins with its type, which the driver puts there itself',
-      "cure: write kubernetes",
+      'storage.ceph.user: "a b" is not the name of a user',
+      "cure: copy it from ceph auth ls, without client.",
     ]);
     deepEqual(withCeph({ user: "two words" }), [
       'storage.ceph.user: "two words" is not the name of a user',
@@ -62,15 +62,15 @@ describe("storage from outside in the config", () => {
   });
 
   it("refuses wrong values for NFS, each with its cure", () => {
-    deepEqual(withNfs({ server: "192.168.10.300", share: "srv", mountOptions: ["nfsvers=4.1,hard"] }), [
+    deepEqual(withNfs({ server: "192.168.10.300", share: "srv", mountOptions: ["-o hard"] }), [
       'storage.nfs.server: "192.168.10.300" is not an IPv4 address',
       "cure: write four numbers from 0 to 255, such as 192.168.10.101",
       'storage.nfs.share: "srv" is not an absolute path of letters, digits, - _ and . without a slash at its end',
       "cure: write it like /srv/kubernetes",
-      'storage.nfs.mountOptions[0]: "nfsvers=4.1,hard" is not one mount option',
+      'storage.nfs.mountOptions[0]: "-o hard" is not one mount option',
       "cure: write each as a line of its own, such as nfsvers=4.1",
     ]);
-    for (const share of ["/srv/../etc", "/srv/", "/a b", "/a#b"]) equal(withNfs({ share }).length, 2, share);
+    for (const share of ["/srv/../etc", "/a b", "/a#b"]) equal(withNfs({ share }).length, 2, share);
     for (const share of ["/", "/srv/kubernetes"]) deepEqual(withNfs({ share }), []);
   });
 

@@ -130,8 +130,8 @@ const CHECKS: [
   [
     "a user",
     checkUser,
-    ["u", "_apt", "ops-9", "a".repeat(32)],
-    ["", "9a", "-a", "Ops", "a b", "a".repeat(33)],
+    ["u", "_apt", "ops-9", "john.doe", "9a", "Ops", "john@corp.example", "CORP\\john doe", "a".repeat(33)],
+    ["", "-a", "a\nb", "root:secret"],
   ],
 ];
 

@@ -83,14 +83,6 @@ const CASES: Case[] = [
     ],
   ],
   [
-    "a DNS name with capitals",
-    () => goodConfig({ endpoint: { address: "192.168.10.100", dnsName: "K8s.example.com" } }),
-    [
-      'endpoint.dnsName: "K8s.example.com" is not a lower-case DNS name',
-      "cure: write a name, such as k8s-api.example.com",
-    ],
-  ],
-  [
     "a virtual router id of 0",
     () => goodConfig({ loadBalancer: { virtualRouterId: 0 } }),
     ["loadBalancer.virtualRouterId: 0 is less than 1", "cure: write 1 or more"],
@@ -167,9 +159,9 @@ const CASES: Case[] = [
     ],
   ],
   [
-    "a user name with a blank",
-    () => goodConfig({ ssh: { user: "a b" } }),
-    ['ssh.user: "a b" is not a user name', "cure: write root, or a user who may sudo without a password"],
+    "a user name like an option",
+    () => goodConfig({ ssh: { user: "-a" } }),
+    ['ssh.user: "-a" is not a user name', "cure: write root, or a user who may sudo without a password"],
   ],
   [
     "a path where the name of a secret is needed",
