@@ -21,6 +21,8 @@ export function toYaml(value: unknown): string {
 
 /** Also for numbers of Go's parser that neither version has, such as 0X1F, and for blocks that begin with white space, which it misreads. */
 function needsDoubleQuotes(text: string): boolean {
-  const goNumber = /^[-+.\d]/.test(text) && /^[-+]?(0[xob][\da-f]+|(\d+\.?\d*|\.\d+)(e[-+]?\d+)?)$/i.test(text.replaceAll("_", ""));
+  const goNumber =
+    /^[-+.\d]/.test(text) &&
+    /^[-+]?(0[xob][\da-f]+|(\d+\.?\d*|\.\d+)(e[-+]?\d+)?)$/i.test(text.replaceAll("_", ""));
   return text.search(UNESCAPED) >= 0 || goNumber || (/^\s/.test(text) && text.includes("\n"));
 }

@@ -9,6 +9,7 @@ import { checkLabelValue, checkNodeName, checkUser } from "../validators/names";
 import { capacity } from "./capacity";
 import { counts } from "./counts";
 import { identityRules } from "./identities";
+import { labelKeys, labelRules } from "./labels";
 import { placement } from "./placement";
 
 const hostSchema = z.strictObject({
@@ -27,6 +28,7 @@ const hostSchema = z.strictObject({
     .optional()
     .meta(about("The host's rack; used to check that no rack holds a quorum.")),
   zone: text(checkLabelValue).optional().meta(about("Zone, which becomes `topology.kubernetes.io/zone`.")),
+  ...labelKeys,
   cpus: z.int().min(1).optional().meta(about("CPUs, for the capacity warnings only.", "not checked")),
   memoryGiB: z
     .number()
@@ -94,6 +96,7 @@ export const hostRules: readonly Rule[] = [
   lostHosts,
   placement,
   capacity,
+  ...labelRules,
 ];
 
 /** Only a living cluster can have lost hosts. */

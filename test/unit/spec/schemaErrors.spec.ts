@@ -1,4 +1,5 @@
 import { deepEqual } from "node:assert/strict";
+import { clusterSchema } from "../../../components/spec/schema";
 import { edited, goodConfig, problemsOf, withHost, type Case } from "./configs";
 
 const CASES: Case[] = [
@@ -62,7 +63,7 @@ const CASES: Case[] = [
     () => goodConfig({ datacenter: "x" }),
     [
       'datacenter: "x" stands at a key that doesn\'t exist',
-      "cure: delete it, or use one of name, profile, topology, architecture, kubernetesVersion, endpoint, loadBalancer, network, etcd, controlPlane, artifacts, ssh, storage, monitoring, logs, samples, backup, ignorePreflightErrors, hosts",
+      `cure: delete it, or use one of ${Object.keys(clusterSchema.shape).join(", ")}`,
     ],
   ],
   [
