@@ -14,7 +14,7 @@ import { ADMISSION, AUDIT_POLICY, AUTHENTICATION, encryptionConfig } from "./api
 import { APPROVER_UNIT, BOOTSTRAP_OBJECTS, COREDNS_PATCH, LEAVE_UNIT } from "./bootstrap";
 import { initConfig, masterJoinConfig } from "./kubeadm";
 import { ETCD_METRICS_PORT } from "../spec/wellKnown";
-import { hasRole, sharesApiPort } from "../spec/hosts/roles";
+import { controlPlaneWorks, hasRole, sharesApiPort } from "../spec/hosts/roles";
 
 /** Arguments of {@link ControlPlane}. */
 export interface ControlPlaneArgs {
@@ -98,7 +98,7 @@ function masterScript(name: string, cluster: ClusterSpec, parent: pulumi.Resourc
       variables: {
         ENDPOINT: `${cluster.endpoint.address}:${cluster.endpoint.port}`,
         PREFERRED_LB: cluster.loadBalancer.nopreempt ? "" : (cluster.hosts.loadBalancers[0]?.address ?? ""),
-        LOCAL_PATH: cluster.storage.localPath.folder,
+        ...(controlPlaneWorks(cluster) && { LOCAL_PATH: cluster.storage.localPath.folder }),
         ETCD_FSYNC_P99_MS: String(cluster.etcd.fsyncP99Ms),
         ETCD_ENDPOINTS: etcdEndpoints(cluster).join(","),
         ...backupVariables(cluster),

@@ -164,7 +164,9 @@ function scriptFor(name: string, cluster: ClusterSpec, host: HostSpec, parent: p
         "live.sh": shellFile(join(scripts, "live.sh")),
         "notify.sh": shellFile(join(scripts, "notify.sh")),
       },
-      shell: ["loadbalancer.sh", "haproxy.sh", "reboot.sh"].map((file) => join(scripts, file)),
+      shell: ["preflight.sh", "loadbalancer.sh", "haproxy.sh", "reboot.sh"].map((file) =>
+        join(scripts, file),
+      ),
     },
     parent,
   );

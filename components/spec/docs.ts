@@ -20,6 +20,7 @@ interface Part {
   readonly properties?: Readonly<Record<string, Part>>;
   readonly required?: readonly string[];
   readonly items?: Part;
+  readonly anyOf?: readonly Part[];
 }
 
 /** The table of every config key: key, type, default, meaning; Markdown, for docs/config.md. */
@@ -135,8 +136,10 @@ function* keys(prefix: string, group: Part): Generator<[string, Part, boolean]> 
 }
 
 function typeName(part: Part): string {
+  if (part.anyOf !== undefined) return part.anyOf.map(typeName).join(", or ");
   if (part.enum !== undefined) return part.enum.join(", ");
   if (part.properties !== undefined) return "group";
+  if (part.type === "object") return "map";
   if (part.items !== undefined) return `list of ${part.items.properties === undefined ? "texts" : "groups"}`;
   const name = part.type === "string" ? "text" : part.type === "integer" ? "whole number" : (part.type ?? "");
   // Without an upper end of its own, zod gives the largest safe integer.

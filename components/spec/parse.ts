@@ -1,5 +1,6 @@
 import { acceptedParts, isGroup } from "./acceptedParts";
 import { artifactsRules, artifactSource } from "./artifactSource";
+import { asTyped } from "./asTyped";
 import { backupRule, backupSpec } from "./backup";
 import { changesSince } from "./changes";
 import { controlPlaneSpec, NODE_SETTINGS } from "./controlPlane";
@@ -8,6 +9,7 @@ import { etcdSpec } from "./etcd";
 import { etcdBackupRules } from "./etcdBackup";
 import { hostRules, hostSpecs } from "./hosts/hosts";
 import { originsOf } from "./hosts/origins";
+import { kubeletRules, kubeletSpec } from "./kubelet";
 import { loadBalancerRule, preferredFirst } from "./loadBalancer";
 import { logsRules, logsSpec } from "./logs";
 import { monitoringRules, monitoringSpec } from "./monitoring";
@@ -41,6 +43,7 @@ const CLUSTER_RULES: readonly Rule[] = [
   loadBalancerRule,
   endpointRule,
   ...networkRules,
+  ...kubeletRules,
   ...artifactsRules,
   proxyRule,
   registriesRule,
@@ -94,7 +97,10 @@ export function parseCluster(input: unknown, { builtWith, ownCas }: ParseOptions
 export function parseServices(input: unknown): ServicesSpec {
   const { config, errors: ofSchema } = readConfig(servicesSchema, input);
   // A rule ends where it asks for hosts, as they are missing here.
-  const withoutHosts = acceptedParts(clusterSchema, { ...(isGroup(input) ? input : {}), hosts: undefined });
+  const withoutHosts = acceptedParts(
+    clusterSchema,
+    asTyped(clusterSchema, { ...(isGroup(input) ? input : {}), hosts: undefined }),
+  );
   const ofRules = applyRules(SERVICE_RULES, withoutHosts, false);
   const errors = [...ofSchema, ...ofRules.errors];
   if (errors.length > 0) throw new ConfigError(errors, "services");
@@ -136,6 +142,7 @@ function complete(
     etcd: etcdSpec(config.etcd, name),
     controlPlane: controlPlaneSpec(config.controlPlane, profile),
     node: NODE_SETTINGS[profile],
+    kubelet: kubeletSpec(config.kubelet, record),
     ...servicesSpec(config),
     caFingerprints: fingerprints,
     ...(ssh.privateKey !== undefined && { sshPrivateKeySecret: ssh.privateKey }),

@@ -5,6 +5,7 @@ import { controlPlaneSchema } from "./controlPlane";
 import { endpointSchema } from "./endpoint";
 import { etcdSchema } from "./etcd";
 import { hostsSchema } from "./hosts/hosts";
+import { kubeletSchema } from "./kubelet";
 import { loadBalancerSchema } from "./loadBalancer";
 import { logsSchema } from "./logs";
 import { monitoringSchema } from "./monitoring";
@@ -18,7 +19,7 @@ import { sshSchema } from "./ssh";
 import { storageSchema } from "./storage";
 import { trustedCasSchema } from "./trustedCas";
 import { checkLabel, checkPreflight } from "./validators/names";
-import { DEFAULT_KUBERNETES_VERSION } from "./versions";
+import { checkVersionForm, DEFAULT_KUBERNETES_VERSION } from "./versions";
 
 /** The config object `ha-kubernetes:cluster`, in the operator's words; the description of each key is its documentation. */
 export const clusterSchema = z
@@ -37,16 +38,15 @@ export const clusterSchema = z
         ),
       ),
     architecture: z.enum(["amd64", "arm64"]).default("amd64").meta(about("CPU architecture of all hosts.")),
-    kubernetesVersion: text()
+    kubernetesVersion: text(checkVersionForm)
       .default(DEFAULT_KUBERNETES_VERSION)
-      .meta(
-        about("Exact version, without a leading v. Without this key a running cluster keeps its version."),
-      ),
+      .meta(about("Exact version. Without this key a running cluster keeps its version.")),
     endpoint: endpointSchema,
     loadBalancer: loadBalancerSchema,
     network: networkSchema,
     etcd: etcdSchema,
     controlPlane: controlPlaneSchema,
+    kubelet: kubeletSchema,
     artifacts: artifactsSchema,
     proxy: proxySchema,
     trustedCas: trustedCasSchema,

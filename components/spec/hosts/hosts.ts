@@ -8,6 +8,8 @@ import { checkAddressOrName, checkIpv4 } from "../validators/addresses";
 import { checkLabelValue, checkNodeName, checkUser } from "../validators/names";
 import { capacity } from "./capacity";
 import { counts } from "./counts";
+import { identityRules } from "./identities";
+import { labelKeys, labelRules } from "./labels";
 import { placement } from "./placement";
 import { mixedRoles, roleSchema } from "./roleSchema";
 import { scriptRoles } from "./roles";
@@ -24,6 +26,7 @@ const hostSchema = z.strictObject({
     .optional()
     .meta(about("The host's rack; used to check that no rack holds a quorum.")),
   zone: text(checkLabelValue).optional().meta(about("Zone, which becomes `topology.kubernetes.io/zone`.")),
+  ...labelKeys,
   cpus: z.int().min(1).optional().meta(about("CPUs, for the capacity warnings only.", "not checked")),
   memoryGiB: z
     .number()
@@ -97,9 +100,11 @@ export const hostRules: readonly Rule[] = [
   counts,
   duplicates("name"),
   duplicates("address"),
+  ...identityRules,
   lostHosts,
   placement,
   capacity,
+  ...labelRules,
 ];
 
 /** Only a living cluster can have lost hosts. */
