@@ -25,6 +25,8 @@ export interface WorkloadBackupArgs {
   cluster?: Pick<ClusterSpec, "proxy" | "trustedCas" | "endpoint" | "network">;
   /** Values of the secret config keys that `backup` and `proxy` name. */
   secrets?: NamedSecrets;
+  /** Whether control plane nodes with the label `node-role.kubernetes.io/worker` count as workers; false by default. */
+  controlPlaneWorks?: boolean;
   /** Resources to wait for: nodes on which Velero can run. */
   after?: pulumi.Resource[];
 }
@@ -58,7 +60,7 @@ export class WorkloadBackup extends pulumi.ComponentResource {
     const prerequisites = [kinds, password.secret, location];
     const egress = podEgress(name, args.cluster, secrets, inNamespace);
     const velero = server(name, egress, prerequisites, child);
-    const agent = nodeAgent(name, egress, prerequisites, child);
+    const agent = nodeAgent(name, args.controlPlaneWorks ?? false, egress, prerequisites, child);
     this.repositoryPassword = password.value;
     this.ready = [velero, schedule(name, backup, [velero, agent], child)];
     this.registerOutputs();

@@ -20,6 +20,8 @@ interface Part {
   readonly properties?: Readonly<Record<string, Part>>;
   readonly required?: readonly string[];
   readonly items?: Part;
+  readonly additionalProperties?: Part | false;
+  readonly anyOf?: readonly Part[];
 }
 
 /** The table of every config key: key, type, default, meaning; Markdown, for docs/config.md. */
@@ -128,6 +130,9 @@ function* keys(prefix: string, group: Part): Generator<[string, Part, boolean]> 
     } else if (part.items?.properties !== undefined) {
       yield [key, part, group.required?.includes(name) ?? false];
       yield* keys(`${key}[].`, part.items);
+    } else if (part.additionalProperties && part.additionalProperties.properties !== undefined) {
+      yield [key, part, false];
+      yield* keys(`${key}.NAME.`, part.additionalProperties);
     } else {
       yield [key, part, group.required?.includes(name) ?? false];
     }
@@ -135,6 +140,7 @@ function* keys(prefix: string, group: Part): Generator<[string, Part, boolean]> 
 }
 
 function typeName(part: Part): string {
+  if (part.anyOf !== undefined) return part.anyOf.map(typeName).join(", or ");
   if (part.enum !== undefined) return part.enum.join(", ");
   if (part.properties !== undefined) return "group";
   if (part.type === "object") return "map";

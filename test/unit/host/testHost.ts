@@ -12,7 +12,9 @@ const COMMON = [
   "tenants.sh",
   "quorum.sh",
   "preflight.sh",
-  "outbound.sh", "egress.sh", "artifacts.sh",
+  "outbound.sh",
+  "egress.sh",
+  "artifacts.sh",
   "packages.sh",
   "wipe.sh",
 ].map((file) => `host/scripts/${file}`);

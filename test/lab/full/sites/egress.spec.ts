@@ -9,7 +9,7 @@ import { serveRegistry, type Registry } from "../../../../lab/site/registry";
 import { addOutside, INSIDE, OUTSIDE } from "../../../../lab/site/server";
 import { engineOf, operate, readState } from "../../../../lab/up";
 import { assertChecksPassed } from "../../support/checks";
-import { beforeWithoutTimeout, removeAll, STACKED, withNewHosts } from "../../support/cluster";
+import { beforeWithoutTimeout, COMPACT_WITH_WORKER, removeAll, withNewHosts } from "../../support/cluster";
 import { listSnapshots, PROGRAM } from "../../support/etcdBackup";
 import { health } from "../../support/ha";
 import { kubectl, waitFor } from "../../support/kubectl";
@@ -18,7 +18,7 @@ import { REMOTE_BUCKET } from "../../support/remoteBucket";
 import { findLeaks, patternsOf } from "../../support/secretLeaks";
 import { backUp } from "../../support/veleroBackup";
 
-const SHAPE: Shape = { ...STACKED, without: ["metrics", "monitoring", "logs", "samples"] };
+const SHAPE: Shape = { ...COMPACT_WITH_WORKER, without: ["metrics", "monitoring", "logs", "samples"] };
 const HOSTS = hostsOf(SHAPE).map(({ name }) => name);
 const NODE = "w1";
 
