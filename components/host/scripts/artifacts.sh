@@ -55,7 +55,7 @@ download_failed() {
   cause="this host can't reach that address, or artifacts.baseUrl is wrong$(outbound_note)"
   [ ! -e "$PROXY_FILE" ] || next="on the host: set -a; . $PROXY_FILE; curl -fI $1"
   [ "$2" -ne 60 ] || cause="the CA of the server, or of a proxy that opens TLS, is not in trustedCas"
-  die "$1 can't be fetched (curl exit code $2): $words" "$cause" "$next"
+  die "$1 can't be fetched (curl exit code $2)${words:+: $words}" "$cause" "$next"
 }
 
 # artifact NAME: sets artifact_path, artifact_sum and artifact_members, which the functions below read.

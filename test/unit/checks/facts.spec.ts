@@ -21,4 +21,13 @@ describe("the template of the checks, with a real API server", () => {
       ["pod|default|placed||Pending|w1||TIME|", "pod|default|waits||Pending|||TIME|separate"],
     );
   });
+
+  it("has the reason of a failed pull on one line, also for an init container", () => {
+    api.addPod("pulls", "w1", {}, { initContainers: [{ name: "init", image: "a/b:0" }] });
+    const waiting = { reason: "ImagePullBackOff", message: "502\nBad | Gateway" };
+    const status = { initContainerStatuses: [{ name: "init", image: "a/b:0", state: { waiting } }] };
+    api.asAdmin(["patch", "pod", "pulls", "--subresource=status", "--patch", JSON.stringify({ status })]);
+    const facts = api.asAdmin(["get", "pods", "-o", `go-template=${CHECK_VARIABLES.CHECK_FACTS}`]);
+    assert.match(facts, /^pull\|\|\|ImagePullBackOff: "502\\nBad \| Gateway"\npod\|default\|pulls\|/m);
+  });
 });

@@ -10,9 +10,15 @@ describe("scripts of a node", () => {
     host = made;
     host.fake("systemctl", '[ "$1" != is-active ] && [ "$1" != is-enabled ]');
   });
-  const shell = ["system.sh", "containerd.sh", "kubelet.sh", "lease.sh", "node.sh", "wipe.sh"].map(
-    (file) => `node/scripts/${file}`,
-  );
+  const shell = [
+    "defaults.sh",
+    "system.sh",
+    "containerd.sh",
+    "kubelet.sh",
+    "lease.sh",
+    "node.sh",
+    "wipe.sh",
+  ].map((file) => `node/scripts/${file}`);
   const run = (phase: string) => host.run({ phase, shell, files: nodeFiles(parseCluster(goodConfig())) });
   const log = async (phase: string) => {
     const { status, stderr } = await run(phase);
