@@ -3,6 +3,7 @@ import { Command } from "commander";
 import { addAdopt } from "./adopt/adopt";
 import { addBackup } from "./backup/backup";
 import { addCharts } from "./charts/charts";
+import { addCheck } from "./check/check";
 import { messageOf } from "./shared/errors";
 import { addEtcd } from "./etcd/etcd";
 import { addHealth } from "./health/health";
@@ -28,6 +29,7 @@ Examples:
   $ ha --stack prod etcd status`,
   );
 
+addCheck(program);
 addHealth(program);
 addEtcd(program);
 addBackup(program);

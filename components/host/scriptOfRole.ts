@@ -6,7 +6,7 @@ import type { ClusterSpec, Role } from "../spec/types";
 import { FIREWALL_RULES } from "./firewall";
 import { metricsFiles } from "./metrics";
 import { RoleScript } from "./roleScript";
-import { shellFile } from "./script";
+import { shellFile, type ScriptParts } from "./script";
 
 /** Parts of a script that only one role has. */
 export interface RoleArgs {
@@ -43,29 +43,30 @@ export function scriptOfRole(
   args: RoleArgs,
   parent: pulumi.Resource,
 ): RoleScript {
+  return new RoleScript(name, partsOfRole(cluster, args), { parent });
+}
+
+/** The parts of all roles together with a role's own. */
+export function partsOfRole(cluster: ClusterSpec, args: RoleArgs): ScriptParts {
   const manifest = artifactManifest(cluster);
-  return new RoleScript(
-    name,
-    {
-      role: args.role,
-      variables: {
-        FORMAT: String(FORMAT),
-        MACHINE: MACHINE[cluster.architecture],
-        ARTIFACT_BASE: artifactBase(cluster.artifacts),
-        MANIFEST_SHA256: cluster.artifacts.manifestSha256 ?? "",
-        FIREWALL_RULES,
-        ...args.variables,
-      },
-      files: {
-        artifacts: manifest.binaries[args.role]
-          .map(({ name, path, sha256, members }) => [name, path, sha256 ?? "-", ...members].join(" "))
-          .join("\n"),
-        images: manifest.images[args.role].join("\n"),
-        ...metricsFiles(cluster, args.role),
-        ...args.files,
-      },
-      shell: [LIBRARY, ...COMMON, ...args.shell].map(shellFile),
+  return {
+    role: args.role,
+    variables: {
+      FORMAT: String(FORMAT),
+      MACHINE: MACHINE[cluster.architecture],
+      ARTIFACT_BASE: artifactBase(cluster.artifacts),
+      MANIFEST_SHA256: cluster.artifacts.manifestSha256 ?? "",
+      FIREWALL_RULES,
+      ...args.variables,
     },
-    { parent },
-  );
+    files: {
+      artifacts: manifest.binaries[args.role]
+        .map(({ name, path, sha256, members }) => [name, path, sha256 ?? "-", ...members].join(" "))
+        .join("\n"),
+      images: manifest.images[args.role].join("\n"),
+      ...metricsFiles(cluster, args.role),
+      ...args.files,
+    },
+    shell: [LIBRARY, ...COMMON, ...args.shell].map(shellFile),
+  };
 }

@@ -16,7 +16,7 @@ const NAMESPACE = "kube-system";
 const LABELS = { "k8s-app": "kube-router" };
 
 /** Port of /healthz; kube-router's default (pkg/options, defaultHealthCheckPort). */
-const HEALTH_PORT = 20244;
+export const HEALTH_PORT = 20244;
 
 /**
  * Port of /metrics on every node, as in kube-router's docs; by default metrics are off.

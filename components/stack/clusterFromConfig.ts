@@ -4,6 +4,7 @@ import { HaCluster } from "../cluster";
 import type { HaClusterArgs } from "../clusterArgs";
 import { previewHosts } from "../controlplane/previewHosts";
 import { warnOfUnreachableHosts } from "../controlplane/unreachableHosts";
+import { NewHostsCheck } from "../hostCheck/newHostsCheck";
 import { withKeys } from "../pki/clusterKeys";
 import { parseCluster, type ParseOptions } from "../spec/parse";
 import { ConfigError } from "../spec/problems";
@@ -58,6 +59,7 @@ export async function clusterFromConfig(
   const privateKey = config.privateKey(spec);
   if (access) await previewHosts(spec, access.hosts, privateKey);
   const warned = access && warnOfUnreachableHosts(spec, access.hosts, privateKey);
+  const newHosts = new NewHostsCheck(spec, access?.hosts);
   const cluster = new HaCluster(
     spec.name,
     {
@@ -69,10 +71,10 @@ export async function clusterFromConfig(
       ...Object.fromEntries(Object.entries(ownCas).filter(([, ca]) => ca !== undefined)),
       secrets: config.secrets(spec),
     },
-    opts,
+    newHosts.holding(opts),
   );
   // Only here, as the connections take up to ten seconds, in which Pulumi works already.
-  await warned;
+  await Promise.all([warned, newHosts.run(cluster.clusterId, privateKey)]);
   const { kubeconfig, endpoint, statsPassword, grafanaPassword, backupRepositoryPassword } = cluster;
   const outputs: ClusterOutputs = {
     kubeconfig,

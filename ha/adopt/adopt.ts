@@ -6,7 +6,7 @@ import type { ClusterKeys } from "../../components/pki/clusterKeys";
 import { messageOf } from "../shared/errors";
 import { Progress } from "../shared/progress";
 import { Remote } from "../../components/host/remote";
-import { clusterOf, readConfig, writeSecret, type StackSelection } from "../shared/stack";
+import { clusterOf, readConfig, sshKeyOf, writeSecret, type StackSelection } from "../shared/stack";
 
 /** Folder of a master with the cluster's keys. */
 const FOLDER = "/etc/kubernetes";
@@ -58,15 +58,10 @@ Examples:
 /** Reads the keys from the first master that has all of them. */
 async function keysOfMaster(stack: StackSelection): Promise<ClusterKeys> {
   const config = await readConfig(stack);
-  const secret = (name: string) => config[`ha-kubernetes:${name}`]?.value;
-  const { hosts, sshPrivateKeySecret: keyName } = clusterOf(config);
-  const sshKey = keyName === undefined ? undefined : secret(keyName);
-  if (keyName !== undefined && sshKey === undefined)
-    throw new Error(
-      `ssh.privateKey refers to the secret ${keyName}, which the stack does not have. Next: pulumi config set --secret ${keyName} < KEYFILE`,
-    );
+  const cluster = clusterOf(config);
+  const sshKey = sshKeyOf(config, cluster);
   const reasons: string[] = [];
-  for (const host of hosts.masters) {
+  for (const host of cluster.hosts.masters) {
     const remote = new Remote(host, sshKey);
     try {
       return await keysOf(async (file) => `${await remote.run(`cat ${FOLDER}/${file}`)}\n`);

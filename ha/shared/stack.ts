@@ -39,7 +39,20 @@ async function configuredHosts(stack: StackSelection): Promise<readonly HostSpec
   }
 }
 
-async function stackOutputs({ stack }: StackSelection): Promise<Outputs> {
+async function stackOutputs(stack: StackSelection): Promise<Outputs> {
+  const { access, kubeconfig = "" } = await outputsSoFar(stack);
+  if (access === undefined)
+    throw new Error(
+      "the stack has no output with its hosts: there was no successful pulumi up with this release yet, " +
+        "or the program does not export the outputs of clusterFromConfig. Next: pulumi up",
+    );
+  return { access, kubeconfig };
+}
+
+/** A stack's outputs, with decrypted secrets; none before its first `up`. */
+export async function outputsSoFar({
+  stack,
+}: StackSelection): Promise<Partial<Outputs & { builtWith: BuiltWith }>> {
   // All outputs by one command, as Pulumi takes seconds to start.
   const args = ["stack", "output", "--json", "--show-secrets", ...selectionArgs(stack ? { stack } : {})];
   const { code, output, errors } = await pulumi(args);
@@ -49,19 +62,10 @@ async function stackOutputs({ stack }: StackSelection): Promise<Outputs> {
       errors,
       "run ha in the folder of Pulumi.yaml, or select the stack by --stack NAME; pulumi stack ls lists all",
     );
-  const {
-    access,
-    kubeconfig = "",
-    builtWith = {},
-  } = JSON.parse(output) as Partial<Outputs & { builtWith: BuiltWith }>;
+  const outputs = JSON.parse(output) as Partial<Outputs & { builtWith: BuiltWith }>;
   // Refuses the stack of a later release, whose scripts on the hosts may expect other calls.
-  readRecord(builtWith);
-  if (access === undefined)
-    throw new Error(
-      "the stack has no output with its hosts: there was no successful pulumi up with this release yet, " +
-        "or the program does not export the outputs of clusterFromConfig. Next: pulumi up",
-    );
-  return { access, kubeconfig };
+  readRecord(outputs.builtWith ?? {});
+  return outputs;
 }
 
 /** Stack and config file; by default the selected stack and its file Pulumi.STACK.yaml. */
@@ -76,6 +80,20 @@ type StackConfig = Readonly<Record<string, { value?: string }>>;
 /** The cluster that a stack's config describes. @throws if the config is invalid */
 export function clusterOf(config: StackConfig): ClusterSpec {
   return parseCluster(JSON.parse(config["ha-kubernetes:cluster"]?.value ?? "{}"), { builtWith: {} });
+}
+
+/** The private ssh key that a cluster names in a stack's config; undefined: the ssh agent. @throws if the secret is missing */
+export function sshKeyOf(
+  config: StackConfig,
+  { sshPrivateKeySecret: name }: ClusterSpec,
+): string | undefined {
+  if (name === undefined) return undefined;
+  const key = config[`ha-kubernetes:${name}`]?.value;
+  if (key === undefined)
+    throw new Error(
+      `ssh.privateKey refers to the secret ${name}, which the stack does not have. Next: pulumi config set --secret ${name} < KEYFILE`,
+    );
+  return key;
 }
 
 /** Reads a stack's config, with decrypted secrets: it must not be printed. */

@@ -1,0 +1,106 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { Remote, RemoteError, UnreachableError } from "../host/remote";
+import type { ClusterSpec, HostSpec } from "../spec/types";
+import { hostCheckCommand } from "./checkScript";
+import { readReport, type HostReport } from "./reports";
+
+/** Hosts that are checked at once. A jump host's sshd drops connections while more than 10 have not logged in (MaxStartups). */
+const AT_ONCE = { direct: 64, jumped: 8 };
+
+/** Milliseconds for the checks of one role; they take about one second, and hang on a dead disk or mount. */
+const CHECK_MS = 90_000;
+
+/** Errors of a connection to a machine that may still boot. */
+const BOOTING = /ECONNREFUSED|ECONNRESET|EHOSTUNREACH|refused|no route|timed out/i;
+
+/** Options of {@link checkHosts}. */
+export interface CheckOptions {
+  /** Private ssh key; undefined: the ssh agent of SSH_AUTH_SOCK. */
+  readonly key: string | undefined;
+  /** Seconds for which a host that does not answer is asked again; 0 by default. */
+  readonly bootSeconds?: number;
+}
+
+/** The hosts of the config that the cluster does not have yet, once for each role. A reinstalled host has another host key. */
+export function newHosts({ hosts }: Pick<ClusterSpec, "hosts">, before: readonly HostSpec[]): HostSpec[] {
+  const identity = ({ name, role, address, ssh }: HostSpec): string =>
+    `${name} ${role} ${address} ${ssh.hostKey}`;
+  const known = new Set(before.map(identity));
+  return Object.values(hosts)
+    .flat()
+    .filter((host) => !known.has(identity(host)));
+}
+
+/** Runs the preflight checks on hosts, which changes nothing there. A host with several roles is in `hosts` once for each, and gets one report. */
+export async function checkHosts(
+  cluster: ClusterSpec,
+  hosts: readonly HostSpec[],
+  { key, bootSeconds = 0 }: CheckOptions,
+): Promise<HostReport[]> {
+  const machines = new Map<string, HostSpec[]>();
+  for (const host of hosts) machines.set(host.name, [...(machines.get(host.name) ?? []), host]);
+  const left = [...machines.values()].entries();
+  const reports: HostReport[] = [];
+  const until = Date.now() + bootSeconds * 1000;
+  const worker = async (): Promise<void> => {
+    for (const [index, roles] of left) {
+      const remote = new Remote(roles[0] as HostSpec, key);
+      try {
+        reports[index] = await checkHost(cluster, roles, remote, until);
+      } finally {
+        remote.close();
+      }
+    }
+  };
+  const length = hosts.some(({ ssh }) => ssh.jump) ? AT_ONCE.jumped : AT_ONCE.direct;
+  await Promise.all(Array.from({ length }, worker));
+  return reports;
+}
+
+async function checkHost(
+  cluster: ClusterSpec,
+  roles: readonly HostSpec[],
+  remote: Remote,
+  until: number,
+): Promise<HostReport> {
+  const { name } = remote.host;
+  try {
+    const askedAt = Date.now() / 1000;
+    const outputs: string[] = [];
+    for (const host of roles) {
+      const { command, input } = hostCheckCommand(cluster, host);
+      outputs.push(await inTime(remote.run(command, { input })));
+    }
+    return readReport(name, outputs, askedAt);
+  } catch (error) {
+    if (!(error instanceof UnreachableError && BOOTING.test(error.message) && Date.now() < until))
+      return { name, problems: [failure(remote.host, error)] };
+    remote.close();
+    await sleep(2000);
+    return checkHost(cluster, roles, remote, until);
+  }
+}
+
+async function inTime(output: Promise<string>): Promise<string> {
+  let timer: NodeJS.Timeout | undefined;
+  const late = new Promise<never>((_, reject) => {
+    const message = `the checks did not end within ${CHECK_MS / 1000} s. Likely cause: a disk or mount hangs. Next: on the host: df`;
+    timer = setTimeout(() => reject(new Error(message)), CHECK_MS);
+  });
+  return Promise.race([output, late]).finally(() => clearTimeout(timer));
+}
+
+/** Why a host could not be checked, with the cure where it is known. */
+export function failure({ name, ssh }: HostSpec, error: unknown): string {
+  const message = error instanceof Error ? error.message : String(error);
+  const seen = (message.startsWith(`${name}: `) ? message : `${name}: ${message}`).replaceAll("\n", "; ");
+  if (!(error instanceof RemoteError)) return seen;
+  // cloud-init puts a command before root's keys that prints 'Please login as the user ...' and ends with this code.
+  if (error.code === 142 && ssh.user === "root")
+    return `${name}: the login as root runs no command. Likely cause: a cloud image. Next: set ssh.user to the image's user, such as ubuntu or debian.`;
+  if (!error.stderr.includes("sudo:")) return seen;
+  const line = error.stderr.includes("must have a tty")
+    ? `Defaults:${ssh.user} !requiretty`
+    : `${ssh.user} ALL=(ALL) NOPASSWD: ALL`;
+  return `${seen}. Next: add '${line}' to sudoers, or set ssh.user to root.`;
+}
