@@ -131,8 +131,8 @@ put_back_all() {
     path=${note##*/} path=${path%.*}
     ! exists "$note" || put_back "${path//%//}"
   done
-  # Inner directories first.
-  printf '%s\n' "$ORIGINALS"/*.directory | sort -r | while read -r note; do
+  # Inner directories come first, as "%" sorts before ".".
+  for note in "$ORIGINALS"/*.directory; do
     path=${note##*/} path=${path%.*}
     [ ! -e "$note" ] || rmdir "${path//%//}" 2>/dev/null || true
   done

@@ -201,3 +201,26 @@ describe("preflight.sh, of etcd's disk", () => {
     );
   });
 });
+
+describe("preflight.sh, of certificates that are not valid yet", () => {
+  let host: TestHost;
+  TestHost.each((made) => (host = made));
+
+  /** Sends a new certificate to a host whose clock is behind. */
+  const send = (behind: number) =>
+    host.run({
+      phase: `
+        secrets="=== /run/ca.crt
+$(openssl req -x509 -newkey ed25519 -nodes -keyout /dev/null -subj /CN=ca)"
+        now=$EPOCHSECONDS; unset EPOCHSECONDS; EPOCHSECONDS=$((now - ${behind}))
+        write_secrets`,
+    });
+
+  it("waits for up to a minute, and writes none that takes longer", async () => {
+    host.fake("sleep");
+    assert.match((await send(600)).stderr, /valid only in \d+ s\. Likely cause: this host's clock is behind/);
+    assert.throws(() => host.read("/run/ca.crt"));
+    assert.equal((await send(40)).status, 0);
+    assert.match(host.calls("sleep").join(), /^[34]\d$/);
+  });
+});

@@ -77,7 +77,7 @@ describe("hosts with other tenants and files of their own", () => {
     const { code, stdout, output } = await ha("check");
     assert.equal(code, 2, output);
     assert.match(stdout, new RegExp(`^${TENANTS.length} problems on 11 new hosts$`, "m"));
-    const errors = (await failingUp()).replaceAll(/ (?=[a-z]+\d: )/g, "\n");
+    const errors = await failingUp();
     for (const [, , said] of TENANTS) for (const text of [stdout, errors]) assert.match(text, said);
     assert.deepEqual(differences(before, await siteFiles(HOSTS)), []);
     assert.match(await runOn("lb1", "ss -Hltn 'sport = :80'; ip -o address"), /:80 [^]*192\.168\.10\.99/);
