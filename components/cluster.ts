@@ -8,6 +8,7 @@ import { clusterHosts } from "./clusterHosts";
 import { clusterServices } from "./clusterServices";
 import { Network } from "./network";
 import { planSummary } from "./planSummary";
+import { controlPlaneWorks } from "./spec/hosts/roles";
 
 /** A highly available Kubernetes cluster on hosts that are reached over ssh. */
 export class HaCluster extends pulumi.ComponentResource {
@@ -54,8 +55,9 @@ export class HaCluster extends pulumi.ComponentResource {
       { cluster, calicoChart },
       { ...child, provider: this.provider },
     );
-    // The oldest master of a new cluster is the first one, and the others may still be joining.
-    const masters = cluster.living ? controlPlane.ready : controlPlane.api;
+    // The oldest master of a new cluster is the first one, and the others may still be joining. Those that run add-ons are waited for, or
+    // all replicas would start on the first.
+    const masters = cluster.living || controlPlaneWorks(cluster) ? controlPlane.ready : controlPlane.api;
     const networkCheck = new NetworkCheck(
       `${name}-cni`,
       { cluster, privateKey, after: [network, ...masters, ...workers.ready] },

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Remote, RemoteError, UnreachableError } from "../host/remote";
+import { rolesOf } from "../spec/hosts/roles";
 import type { ClusterSpec, HostSpec } from "../spec/types";
 import { hostCheckCommand } from "./checkScript";
 import { readReport, type HostReport } from "./reports";
@@ -23,12 +24,11 @@ export interface CheckOptions {
 
 /** The hosts of the config that the cluster does not have yet, once for each role. A reinstalled host has another host key. */
 export function newHosts({ hosts }: Pick<ClusterSpec, "hosts">, before: readonly HostSpec[]): HostSpec[] {
-  const identity = ({ name, role, address, ssh }: HostSpec): string =>
-    `${name} ${role} ${address} ${ssh.hostKey}`;
-  const known = new Set(before.map(identity));
+  const machine = ({ name, address, ssh }: HostSpec): string => `${name} ${address} ${ssh.hostKey}`;
+  const known = new Map(before.map((host) => [machine(host), rolesOf(host)]));
   return Object.values(hosts)
     .flat()
-    .filter((host) => !known.has(identity(host)));
+    .filter((host) => known.get(machine(host))?.includes(host.role) !== true);
 }
 
 /** Runs the preflight checks on hosts, which changes nothing there. A host with several roles is in `hosts` once for each, and gets one report. */
@@ -98,9 +98,9 @@ export function failure({ name, ssh }: HostSpec, error: unknown): string {
   // cloud-init puts a command before root's keys that prints 'Please login as the user ...' and ends with this code.
   if (error.code === 142 && ssh.user === "root")
     return `${name}: the login as root runs no command. Likely cause: a cloud image. Next: set ssh.user to the image's user, such as ubuntu or debian.`;
-  if (!error.stderr.includes("sudo:")) return seen;
-  const line = error.stderr.includes("must have a tty")
-    ? `Defaults:${ssh.user} !requiretty`
-    : `${ssh.user} ALL=(ALL) NOPASSWD: ALL`;
-  return `${seen}. Next: add '${line}' to sudoers, or set ssh.user to root.`;
+  if (!/^sudo: .*(password|tty)|sudoers/m.test(error.stderr)) return seen;
+  const [without, line] = error.stderr.includes("must have a tty")
+    ? ["a terminal", `Defaults:${ssh.user} !requiretty`]
+    : ["a password", `${ssh.user} ALL=(ALL) NOPASSWD: ALL`];
+  return `${name}: the ssh user ${ssh.user} is not root and may not use sudo without ${without}. Next: add '${line}' to sudoers, or set ssh.user to root.`;
 }

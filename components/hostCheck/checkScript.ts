@@ -7,6 +7,7 @@ import { STATS_PORT } from "../loadbalancer/haproxy";
 import { KEEPALIVED_PATHS } from "../loadbalancer/keepalived";
 import { CALICO_METRICS_PORTS } from "../network/calicoValues";
 import { HEALTH_PORT as KUBE_ROUTER_HEALTH_PORT, KUBE_ROUTER_METRICS_PORT } from "../network/kubeRouter";
+import { mainRole } from "../spec/hosts/roles";
 import type { ClusterSpec, HostSpec } from "../spec/types";
 
 const BGP_PORT = 179;
@@ -24,7 +25,12 @@ export function hostCheckCommand(cluster: ClusterSpec, host: HostSpec): { comman
   };
   const words = Object.entries(parameters).map(([key, value]) => `${key}=${shellQuote(value)}`);
   const { variables, shell } = preflightOf(cluster, host);
-  const args = { role: host.role, variables, shell: [...shell, join(__dirname, "scripts/check.sh")] };
+  const args = {
+    role: host.role,
+    secondRole: mainRole(host) !== host.role,
+    variables,
+    shell: [...shell, join(__dirname, "scripts/check.sh")],
+  };
   return { command: `bash -s check ${words.join(" ")}`, input: renderScript(partsOfRole(cluster, args)) };
 }
 

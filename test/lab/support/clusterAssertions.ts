@@ -1,8 +1,10 @@
 import { strict as assert } from "node:assert";
 import { createHash } from "node:crypto";
 import type { TracedStep } from "../../../lab/events";
+import { hostsOf } from "../../../lab/labHosts";
+import { readState } from "../../../lab/up";
 import { kubectl } from "./kubectl";
-import { runOn, saveKubeconfig, state, up } from "./lab";
+import { lab, runOn, saveKubeconfig, state, up } from "./lab";
 import { MASTERS } from "./cluster";
 
 /** Fingerprint of the cluster's CA in the state; undefined before the CA exists. */
@@ -32,8 +34,10 @@ export async function assertMembersOnce(): Promise<void> {
   assert(!members.includes(", true"), members);
 }
 
-/** Fails unless a stacked build of 3 masters and 3 workers is one cluster: only one master ran `kubeadm init`, and all nodes are Ready. */
+/** Fails unless a stacked build is one cluster: only one master ran `kubeadm init`, and all nodes are Ready. */
 export async function assertOneCluster(): Promise<void> {
+  const { shape } = (await readState(lab))!;
+  const names = hostsOf(shape).flatMap(({ name, role }) => (role === "loadbalancer" ? [] : [name]));
   await saveKubeconfig();
   await assertCaOnMasters();
   await assertMembersOnce();
@@ -49,7 +53,7 @@ export async function assertOneCluster(): Promise<void> {
   );
   assert.deepEqual(
     nodes.trim().split("\n").sort(),
-    ["m1", "m2", "m3", "w1", "w2", "w3"].map((name) => `${name} True`),
+    names.map((name) => `${name} True`),
   );
 }
 

@@ -114,6 +114,6 @@ describe("the check of all hosts", () => {
     const root = { ...worker, ssh: { ...worker.ssh, user: "root" } };
     assert.match(failure(root, new RemoteError(root.name, 142, "")), /cloud image.* ssh\.user/);
     const tty = new RemoteError(worker.name, 1, "sudo: sorry, you must have a tty to run sudo");
-    assert.match(failure(worker, tty), /must have a tty.* !requiretty/);
+    assert.match(failure(worker, tty), /without a terminal.* !requiretty/);
   });
 });

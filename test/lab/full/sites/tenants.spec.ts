@@ -62,6 +62,7 @@ const OWN_THINGS = {
   lb2: "systemctl enable --now haproxy; systemctl enable keepalived",
   m1: "echo theirs >/usr/local/bin/kubectl; mkdir -p /etc/containerd /opt/cni/bin; echo '# theirs' | tee /etc/containerd/config.toml /opt/cni/bin/theirs",
   w2: "printf '/dev/sdz2 none swap sw,noauto 0 0\\n# data\\n' >>/etc/fstab; ln -s /bin/true /usr/local/sbin/runc",
+  e1: listen(9100),
   e2: "echo theirs >/usr/local/bin/etcdctl; mkdir /etc/etcd; echo theirs >/etc/etcd/notes",
 };
 
@@ -94,6 +95,8 @@ describe("hosts with other tenants and files of their own", () => {
   it("are built, and not checked again", async () => {
     await up();
     assert.match(await runOn("w2", "cat /etc/fstab"), /^#\/dev\/sdz2/m);
+    assert.doesNotMatch(await runOn("e1", "nft list ruleset"), /9100/);
+    assert.match(await runOn("e2", "nft list ruleset"), /9100/);
     await assertNoLogins(["w1", "e1", "lb1"], assertUpChangesNothing);
   });
 
