@@ -111,7 +111,7 @@ summary() {
     echo "== ${log##*/}"
     cat "${log%.failed}"
   done
-  grep -h '^skipped: ' "$logs"/* || true
+  grep -hE '^(slow|skipped): ' "$logs"/* || true
   for log in "$logs"/*; do
     if [[ $log == *.failed ]]; then continue; fi
     if [[ "$(tail -n 1 "$log")" =~ $sum ]]; then

@@ -37,11 +37,23 @@ const uids = () =>
     ],
   ).then((text) => text.split("\n").filter((line) => !line.includes("ha-kubernetes")));
 
-/** Format 1 has other resources in each topology. Format 2 differs from today in both alike. */
+/** The process ids of the services and control plane on a host of each role. */
+const processes = () =>
+  Promise.all(
+    ["m1", "w1", "lb1"].map((host) =>
+      runOn(
+        host,
+        "pgrep -lx 'containerd|kubelet|etcd|kube-apiserver|kube-proxy|kube-router|haproxy|keepalived'",
+      ),
+    ),
+  );
+
+/** Format 1 has other resources in each topology. The later ones differ from today in both alike. */
 const CASES: [Format, Shape][] = [
   [1, EXTERNAL],
   [1, STACKED],
   [2, STACKED],
+  [3, STACKED],
 ];
 
 for (const [format, shape] of CASES)
@@ -70,7 +82,9 @@ for (const [format, shape] of CASES)
       });
 
     it("is carried on by a plain up, with its nodes, objects, pods and volume", async () => {
+      const running = await processes();
       const { steps } = await up();
+      if (format >= 3) assert.deepEqual(await processes(), running, "a service has restarted");
       const gone = steps.filter(
         ({ op, name }) => /delete|replace/.test(op) && !/-check$|-script$/.test(name),
       );
