@@ -8,7 +8,7 @@ import { egressFiles } from "./egress";
 import { firewallPath } from "./firewall";
 import { metricsFiles } from "./metrics";
 import { RoleScript } from "./roleScript";
-import { shellFile } from "./script";
+import { shellFile, type ScriptParts } from "./script";
 import { ownName } from "./sharedHost";
 
 /** Parts of a script that only one role has. */
@@ -50,33 +50,34 @@ export function scriptOfRole(
   args: RoleArgs,
   parent: pulumi.Resource,
 ): RoleScript {
+  return new RoleScript(name, partsOfRole(cluster, args), { parent });
+}
+
+/** The parts of all roles together with a role's own. */
+export function partsOfRole(cluster: ClusterSpec, args: RoleArgs): ScriptParts {
   const manifest = artifactManifest(cluster);
   const roles: Role[] =
     args.role === "master" && controlPlaneWorks(cluster) ? ["master", "worker"] : [args.role];
-  return new RoleScript(
-    name,
-    {
-      role: args.role,
-      variables: {
-        FORMAT: String(FORMAT),
-        MACHINE: MACHINE[cluster.architecture],
-        ARTIFACT_BASE: artifactBase(cluster.artifacts),
-        MANIFEST_SHA256: cluster.artifacts.manifestSha256 ?? "",
-        FIREWALL_RULES: firewallPath(args.secondRole),
-        OWN_NAME: ownName(args.secondRole ?? false),
-        ...args.variables,
-      },
-      files: {
-        artifacts: manifest.binaries[args.role]
-          .map(({ name, path, sha256, members }) => [name, path, sha256 ?? "-", ...members].join(" "))
-          .join("\n"),
-        images: [...new Set(roles.flatMap((role) => manifest.images[role]))].join("\n"),
-        ...egressFiles(cluster),
-        ...(args.secondRole !== true && metricsFiles(cluster, args.role)),
-        ...args.files,
-      },
-      shell: [LIBRARY, ...COMMON, ...args.shell].map(shellFile),
+  return {
+    role: args.role,
+    variables: {
+      FORMAT: String(FORMAT),
+      MACHINE: MACHINE[cluster.architecture],
+      ARTIFACT_BASE: artifactBase(cluster.artifacts),
+      MANIFEST_SHA256: cluster.artifacts.manifestSha256 ?? "",
+      FIREWALL_RULES: firewallPath(args.secondRole),
+      OWN_NAME: ownName(args.secondRole ?? false),
+      ...args.variables,
     },
-    { parent },
-  );
+    files: {
+      artifacts: manifest.binaries[args.role]
+        .map(({ name, path, sha256, members }) => [name, path, sha256 ?? "-", ...members].join(" "))
+        .join("\n"),
+      images: [...new Set(roles.flatMap((role) => manifest.images[role]))].join("\n"),
+      ...egressFiles(cluster),
+      ...(args.secondRole !== true && metricsFiles(cluster, args.role)),
+      ...args.files,
+    },
+    shell: [LIBRARY, ...COMMON, ...args.shell].map(shellFile),
+  };
 }
