@@ -193,7 +193,7 @@ describe("checks.sh", () => {
         const from = Date.now();
         const words = ["pull=0", "registries=yes", `deadline=${answer.includes("502") ? 3 : 60}`];
         assert.ok(
-          seen("system-pods", { facts: [...healthy().facts, ...failing] }, ...words).includes(answer),
+          seen("system-pods", { facts: [...healthy().facts, ...failing] }, ...words)?.includes(answer),
         );
         return (Date.now() - from) / 1000;
       };
