@@ -35,7 +35,7 @@ async function setSecret(name: string, input: string): Promise<void> {
 async function pull(name: string, image: string): Promise<void> {
   const overrides = `--overrides=${JSON.stringify({ spec: { nodeName: NODE } })}`;
   const pod = [name, `--image=${image}`, "--image-pull-policy=Always", "--restart=Never", overrides];
-  await kubectl("-n", "kube-system", "run", ...pod, "--command", "--", "true");
+  await kubectl("-n", "kube-system", "run", ...pod, "--command", "--", "env");
   await waitFor(20, "-n", "kube-system", "--for=jsonpath={.status.phase}=Succeeded", `pod/${name}`);
 }
 
