@@ -65,9 +65,10 @@ wipe_processes() {
   done
 }
 
+# wipe_mounts: unmounts the pods' volumes and network namespaces. Namespaces with other names are the operator's.
 wipe_mounts() {
   local at
-  awk '$2 ~ "^/(var/lib/(kubelet|containerd)|run/(containerd|netns))/" { print $2 }' /proc/mounts | sort -r |
+  awk '$2 ~ "^/(var/lib/(kubelet|containerd)/|run/containerd/|run/netns/cni-)" { print $2 }' /proc/mounts | sort -r |
     while read -r at; do
       umount -l "$at" || true
     done

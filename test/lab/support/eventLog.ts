@@ -33,10 +33,10 @@ export async function errorTimes(pattern: RegExp): Promise<{ begun: number; repo
     ({ diagnosticEvent: event }) =>
       event?.severity === "error" && pattern.test(event.message.replace(/<\{%[^%]*%\}>/g, "")),
   );
-  const begun = events.find(
-    ({ resourcePreEvent: event }) =>
-      event !== undefined && event.metadata.urn === error?.diagnosticEvent?.urn,
-  );
+  // An error of the program, such as that of its check of new hosts, has no resource.
+  const urn = error?.diagnosticEvent?.urn ?? "";
+  const begun =
+    urn === "" ? events[0] : events.find(({ resourcePreEvent: event }) => event?.metadata.urn === urn);
   assert(error && begun, `no error matches ${String(pattern)}`);
   return { begun: begun.timestamp, reported: error.timestamp };
 }

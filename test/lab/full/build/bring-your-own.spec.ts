@@ -14,7 +14,7 @@ import { editConfig, lab, runOn, progress, saveKubeconfig, state } from "../../s
 import { eventually } from "../../support/timeouts";
 
 const OTHER_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGEESX2X9ToKnm2Ni6LYTgzYXl3opoGXEhmT8dxkBW6i";
-const REFUSED = /proxy: .*host key mismatch/;
+const REFUSED = /jump host of m1: .*another host key/;
 const JUMP = "192.168.10.12";
 /** Configuration of the operator's own load balancer, on a host that is not part of the stack. */
 const BALANCER = `global

@@ -28,10 +28,7 @@ describe("a first build with five faulty hosts, external etcd", () => {
       /m3: http.* has sha256 [0-9a-f]{64}, pinned is [0-9a-f]{64}\. Likely cause: .*\. Next: don't use it/,
       () => stopFakeServer("m3"),
     ],
-    [
-      /192\.168\.10\.112:22: (connect: )?.*(no route to host|i\/o timeout|EHOSTUNREACH|timed out)/i,
-      () => hosts.start(lab, "w2"),
-    ],
+    [/w2: no ssh connection to 192\.168\.10\.112: .*(EHOSTUNREACH|timed out)/i, () => hosts.start(lab, "w2")],
   ]);
 
   before(async () => {

@@ -49,6 +49,13 @@ const FAULTS: Fault[] = [
     repair: () => runOn("w4", "rm /usr/local/bin/swapon"),
   },
   {
+    title: "its sudo wants a terminal",
+    cause: () => runOn("w4", "echo 'Defaults requiretty' >/etc/sudoers.d/tty"),
+    config: (ssh) => (ssh.user = "ops"),
+    error: /w4: .*without a terminal\. Next: add 'Defaults:ops !requiretty'/,
+    repair: () => runOn("w4", "rm /etc/sudoers.d/tty"),
+  },
+  {
     title: "its clock is ten minutes off",
     cause: () =>
       fake("date", 'if [ "$*" = +%s ]; then echo $(($(/bin/date +%s) + 600)); else exec /bin/date "$@"; fi'),
@@ -73,12 +80,12 @@ const FAULTS: Fault[] = [
     title: "its host key differs from the pinned one",
     config: (ssh) =>
       (ssh.hostKey = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGEESX2X9ToKnm2Ni6LYTgzYXl3opoGXEhmT8dxkBW6i"),
-    error: /host key mismatch/,
+    error: /w4: .*another host key/,
   },
   {
     title: "its ssh user does not exist",
     config: (ssh) => (ssh.user = "nobody-there"),
-    error: /unable to authenticate/,
+    error: /w4: .*denies the login as nobody-there/,
   },
   {
     title: "its ssh user may not use sudo",
@@ -117,8 +124,7 @@ describe("a new worker with a fault", () => {
   });
 
   it("is reported within a minute if the host is unreachable", async () => {
-    const unreachable =
-      /192\.168\.10\.114:22: (connect: )?.*(no route to host|i\/o timeout|EHOSTUNREACH|timed out)/i;
+    const unreachable = /w4: no ssh connection to 192\.168\.10\.114: .*(EHOSTUNREACH|timed out)/i;
     assert.match(await failingUp(), unreachable);
     await assertReportedWithin(60, unreachable);
     await hosts.up(lab, [NEW]);
