@@ -15,7 +15,11 @@ own_paths=()
 # keep_own_paths: keeps the originals of all that the role takes over.
 keep_own_paths() {
   local path
-  for path in "${own_paths[@]}"; do note_original "$path"; done
+  for path in "${own_paths[@]}"; do
+    note_original "$path"
+    # The build writes through a link to a directory.
+    [ ! -L "$path" ] || [ ! -d "$path" ] || note_original "$(realpath "$path")"
+  done
 }
 
 # keep_original PATH: call it before every change of a file.
@@ -119,7 +123,7 @@ put_back() {
     fi
     rm -f "$note".{absent,written}
     # A wipe that was killed deletes the role's paths again, and needs their copies once more.
-    is_own "$1" || rm -f "$note.original"
+    is_own "$1" || rm -rf "$note.original"
   ) 8>/run/lock/ha-kubernetes-originals.lock
 }
 

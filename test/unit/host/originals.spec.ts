@@ -53,6 +53,12 @@ describe("originals.sh", () => {
     assert.equal(host.read(FILE), THEIRS);
   });
 
+  it("puts back what was behind a link to a directory", async () => {
+    symlinkSync("site", host.at("/var/link"));
+    await run("own_paths=(/var/link); claim; echo ours | put_file /var/link/table 0644; put_back_all");
+    assert.equal(host.read("/var/link/table"), THEIRS);
+  });
+
   it("does not take the files of an earlier release for the host's own", async () => {
     host.write("/var/other/ha-kubernetes.conf", "old\n");
     await run(

@@ -3,6 +3,7 @@ import { CHECK_IMAGE } from "../../../../components/spec/artifacts";
 import { FORMAT } from "../../../../components/spec/record/record";
 import type { Shape } from "../../../../lab/labHosts";
 import { EXTERNAL, MASTERS, removeAll, STACKED, withNewHosts } from "../../support/cluster";
+import { destroyAndCheck } from "../../support/destroy";
 import { ha, health } from "../../support/ha";
 import { apply, kubectl, waitFor, waitForNodes } from "../../support/kubectl";
 import { assertUpChangesNothing, failingUp, runOn, saveKubeconfig, up } from "../../support/lab";
@@ -119,4 +120,6 @@ for (const [format, shape] of CASES)
         assert(code === 0 || code === 1, JSON.stringify(findings));
       });
     });
+
+    it("is wiped by `destroy`, which takes no file of that release for the host's own", destroyAndCheck);
   });

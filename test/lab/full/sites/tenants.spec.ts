@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { hostsOf } from "../../../../lab/labHosts";
-import { EXTERNAL, withNewHosts } from "../../support/cluster";
+import { COMPACT, EXTERNAL, MASTERS, withNewHosts } from "../../support/cluster";
 import { destroy } from "../../support/destroy";
 import { ha } from "../../support/ha";
 import { assertNoLogins } from "../../support/hostAssertions";
@@ -111,5 +111,18 @@ describe("hosts with other tenants and files of their own", () => {
   it("are fit for another build then", async () => {
     const { code, output } = await ha("check");
     assert.equal(code, 0, output);
+  });
+});
+
+describe("hosts with several roles and files of their own", () => {
+  withNewHosts(COMPACT);
+
+  it("have them again after a build and `destroy`", async () => {
+    await runOn("m1", Object.values(OWN_THINGS).join("\n"));
+    await runOn("m2", `echo '${OWN_VRRP}' >/etc/keepalived/keepalived.conf`);
+    const before = await siteFiles(MASTERS);
+    await up();
+    await destroy();
+    assert.deepEqual(differences(before, await siteFiles(MASTERS)), []);
   });
 });
