@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { answersBySsh, Remote } from "../host/remote";
+import { seenIn } from "../host/advisedError";
+import { LoginError, Remote, UnreachableError } from "../host/remote";
 import { oldestMaster } from "../spec/hosts/origins";
 import type { ClusterSpec, HostSpec } from "../spec/types";
 import { hostChange } from "./hostChange";
@@ -46,9 +47,11 @@ export async function unreachableHosts(
     ]),
   ];
   const warnings = needed.map(async ([host, problem, cure]) => {
-    if (await answers(host, key, true)) return [];
+    const error = await loginProblem(host, key);
+    if (error instanceof LoginError) return [`${host.name} ${problem}, but: ${error.message}`];
+    if (!(error instanceof UnreachableError)) return [];
     return [
-      `${host.name} ${problem}, but it does not answer by ssh. If it is dead for good, ${cure}; otherwise start it. Then run pulumi up again`,
+      `${host.name} ${problem}, but it does not answer by ssh (${seenIn(error)}). If it is dead for good, ${cure}; otherwise start it. Then run pulumi up again`,
     ];
   });
   return (await Promise.all([...warnings, ...returnedHosts(cluster, key)])).flat();
@@ -61,7 +64,7 @@ function returnedHosts({ hosts, lostHosts }: ClusterSpec, key: string | undefine
   return lostHosts
     .filter(({ address }) => !taken.has(address))
     .map(async (host) => {
-      if (!(await answers(host, key, false))) return [];
+      if ((await loginProblem(host, key)) !== undefined) return [];
       return [
         `${host.name} has \`lost: true\` in the config, but answers by ssh. Switch it off; or delete \`lost: true\`, and it joins the cluster again. ` +
           "To wipe it, delete its lines after that",
@@ -69,10 +72,14 @@ function returnedHosts({ hosts, lostHosts }: ClusterSpec, key: string | undefine
     });
 }
 
-/** @param refused result for a host that accepts the login, but runs no command */
-async function answers(host: HostSpec, key: string | undefined, refused: boolean): Promise<boolean> {
+/** Why a host runs no command; undefined if it does. */
+async function loginProblem(host: HostSpec, key: string | undefined): Promise<unknown> {
   const remote = new Remote(host, key);
-  return answersBySsh(remote)
-    .catch(() => refused)
+  return remote
+    .run("true")
+    .then(
+      () => undefined,
+      (error: unknown) => error,
+    )
     .finally(() => remote.close());
 }

@@ -1,17 +1,14 @@
 import { Readable, Writable, type Duplex } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createInterface } from "node:readline";
-import { parsePrivateKey } from "sshpk";
-import { Client, type ClientChannel, type ConnectConfig, type ServerHostKeyAlgorithm } from "ssh2";
-import type { HostSpec, SshEndpoint } from "../spec/types";
+import type { Client, ClientChannel } from "ssh2";
+import type { HostSpec } from "../spec/types";
 import { AdvisedError } from "./advisedError";
+import { MARK, WithoutGreeting } from "./greeting";
 import { shellQuote } from "./quote";
+import { logIn, LoginError, sshCommand, UnreachableError } from "./sshLogin";
 
-/** Milliseconds between keepalive messages; after three unanswered ones ssh2 closes the connection. */
-const ALIVE_MS = 5_000;
-
-/** There is no ssh connection to a host. Its services may run nevertheless. */
-export class UnreachableError extends AdvisedError {}
+export { LoginError, UnreachableError };
 
 /** A command on a host failed. */
 export class RemoteError extends AdvisedError {
@@ -40,6 +37,8 @@ export interface RunOptions {
 /** A host that is reached by ssh. The first command opens a connection, which all further commands share. */
 export class Remote {
   private clients?: Promise<Client[]>;
+  /** What the login shell printed before the last command. */
+  private greeting = "";
 
   /**
    * @param key private ssh key; default: the ssh agent of SSH_AUTH_SOCK
@@ -53,21 +52,51 @@ export class Remote {
 
   /** Runs a shell command as root; returns its standard output without the last newline. */
   async run(command: string, options: RunOptions = {}): Promise<string> {
-    const client = (await (this.clients ??= this.connect())).at(-1);
-    if (!client) throw new Error("no connection was made");
+    const client = await this.client();
     const root = this.host.ssh.user === "root" ? "" : "sudo -n ";
     return new Promise((resolve, reject) =>
-      client.exec(`${root}bash -c ${shellQuote(command)}`, (error, channel) => {
+      client.exec(`echo ${MARK}; ${root}bash -c ${shellQuote(command)}`, (error, channel) => {
         if (error) reject(new RemoteError(this.host.name, undefined, error.message));
         else this.transfer(channel, options).then(resolve, reject);
       }),
     );
   }
 
+  /**
+   * Checks that `pulumi up` can copy its scripts to the host, which it does by sftp. Pulumi's own error names no cause.
+   *
+   * @throws a LoginError that names the cause, such as a greeting, which an sftp client takes for the server's answer
+   */
+  async checkSftp(): Promise<void> {
+    const client = await this.client();
+    const problem = await new Promise<Error | undefined>((resolve) => {
+      // A client waits for the rest of a greeting that is shorter than a packet's header.
+      const timer = setTimeout(() => resolve(new Error("no answer")), this.connectMs);
+      client.sftp((error, sftp) => {
+        clearTimeout(timer);
+        if (!error) sftp.end();
+        resolve(error);
+      });
+    });
+    if (!problem) return;
+    await this.run("true");
+    const { name, ssh } = this.host;
+    throw new LoginError(
+      this.greeting === ""
+        ? {
+            seen: `${name}: sftp does not work: ${problem.message}. Likely cause: sshd has no sftp subsystem`,
+            next: "write 'Subsystem sftp internal-sftp' in /etc/ssh/sshd_config, then: systemctl reload ssh",
+          }
+        : {
+            seen: `${name}: sftp does not work, as every login prints "${this.greeting}". Likely cause: a greeting in ~/.bashrc of ${ssh.user}, or in /etc/bash.bashrc`,
+            next: `put the line '[[ $- == *i* ]] || return 0' before it, so that this prints nothing: ${sshCommand(ssh)} true`,
+          },
+    );
+  }
+
   /** Opens a TCP connection from this host to an address, as a jump host does. */
   async tunnel(address: string, port: number): Promise<Duplex> {
-    const client = (await (this.clients ??= this.connect())).at(-1);
-    if (!client) throw new Error("no connection was made");
+    const client = await this.client();
     return new Promise((resolve, reject) =>
       client.forwardOut("127.0.0.1", 0, address, port, (error, stream) =>
         error ? reject(error) : resolve(stream),
@@ -103,7 +132,8 @@ export class Remote {
         next();
       },
     });
-    const written = pipeline(channel, options.output ?? collected, { end: true });
+    const filter = new WithoutGreeting();
+    const written = pipeline(channel, filter, options.output ?? collected, { end: true });
     // Awaited below, after the exit code: if the command fails, its error says more than this one.
     written.catch(() => undefined);
     // A command may end without reading all of its input; whether that is a failure is told by its exit code.
@@ -115,36 +145,27 @@ export class Remote {
     // The streams emit the last packet's data only after the event "close".
     await new Promise(setImmediate);
     errors.close();
-    if (code !== 0) throw new RemoteError(this.host.name, code, lastLines.join("\n"));
-    await written;
+    if (code === 0) await written;
+    this.greeting = filter.greeting;
+    // The login ended by itself before the command: nologin does, or the command that a cloud image forces on root's key.
+    const instead = !filter.marked && code !== undefined;
+    if (instead)
+      lastLines.unshift(
+        `the login as ${this.host.ssh.user} runs no command${this.greeting && `, and prints: ${this.greeting}`}`,
+      );
+    if (code !== 0 || instead) throw new RemoteError(this.host.name, code, lastLines.join("\n"));
     return Buffer.concat(chunks).toString("utf8").replace(/\n$/, "");
   }
 
-  /** Connects to the jump host, if there is one, and to the host; returns the connections in this order. */
-  private async connect(): Promise<Client[]> {
-    const { name, ssh } = this.host;
-    const key = this.key === undefined ? undefined : readableKey(this.key);
-    const options = {
-      ...(key === undefined ? { agent: process.env["SSH_AUTH_SOCK"] } : { privateKey: key }),
-      readyTimeout: this.connectMs,
-    };
-    if (!ssh.jump) return [await handshake(name, ssh, options)];
-    const jump = await handshake(`jump host of ${name}`, ssh.jump, options);
-    try {
-      const tunnel = await new Promise<Duplex>((resolve, reject) =>
-        jump.forwardOut("127.0.0.1", 0, ssh.address, ssh.port, (error, stream) =>
-          error ? reject(unreachable(name, ssh, `the jump host reports: ${error.message}`)) : resolve(stream),
-        ),
-      );
-      return [jump, await handshake(name, ssh, { ...options, sock: tunnel })];
-    } catch (error) {
-      jump.end();
-      throw error;
-    }
+  private async client(): Promise<Client> {
+    this.clients ??= logIn(this.host, { key: this.key, connectMs: this.connectMs });
+    const client = (await this.clients).at(-1);
+    if (!client) throw new Error("no connection was made");
+    return client;
   }
 }
 
-/** Whether a host is reachable by ssh. @throws if it is, but can't run a command */
+/** Whether a host is reachable by ssh. @throws if it is, but denies the login or can't run a command */
 export async function answersBySsh(remote: Remote): Promise<boolean> {
   try {
     await remote.run("true");
@@ -153,37 +174,4 @@ export async function answersBySsh(remote: Remote): Promise<boolean> {
     if (error instanceof UnreachableError) return false;
     throw error;
   }
-}
-
-function handshake(name: string, ssh: SshEndpoint, options: ConnectConfig): Promise<Client> {
-  const [type, body = ""] = ssh.hostKey.split(" ");
-  const pinnedKey = Buffer.from(body, "base64");
-  const config: ConnectConfig = {
-    ...options,
-    ...(!options.sock && { host: ssh.address, port: ssh.port }),
-    username: ssh.user,
-    algorithms: { serverHostKey: [type as ServerHostKeyAlgorithm] },
-    hostVerifier: (shown: Buffer) => shown.equals(pinnedKey),
-    keepaliveInterval: ALIVE_MS,
-  };
-  return new Promise((resolve, reject) => {
-    const client = new Client();
-    client.once("ready", () => resolve(client));
-    // Not `once`: a later error without a listener would end the process. The commands fail by themselves, as their channels close.
-    client.on("error", (error) => reject(unreachable(name, ssh, error.message)));
-    client.once("close", () => reject(unreachable(name, ssh, "the connection was closed")));
-    client.connect(config);
-  });
-}
-
-function unreachable(name: string, { user, address, port }: SshEndpoint, reason: string): UnreachableError {
-  return new UnreachableError({
-    seen: `${name}: no ssh connection to ${address}: ${reason}`,
-    next: `ssh -p ${port} ${user}@${address}`,
-  });
-}
-
-/** Converts a key to OpenSSH's format: ssh2 can't read PKCS #8. */
-function readableKey(pem: string): string {
-  return parsePrivateKey(pem, "auto").toString("ssh-private");
 }

@@ -5,7 +5,7 @@ import { statusOf, type QueriedMember, type MemberStatus } from "./etcdMember";
 import { withHosts, type Hosts } from "../shared/hosts";
 import type { Progress } from "../shared/progress";
 import { rejoin } from "./rejoin";
-import { RemoteError, UnreachableError } from "../../components/host/remote";
+import { LoginError, RemoteError, UnreachableError } from "../../components/host/remote";
 import type { StackSelection } from "../shared/stack";
 import { table } from "../shared/table";
 
@@ -74,7 +74,7 @@ async function queryMembers(hosts: Hosts): Promise<QueriedMember[]> {
     try {
       return { remote, status: await statusOf(remote) };
     } catch (error) {
-      if (error instanceof UnreachableError) unreachable += 1;
+      if (error instanceof UnreachableError || error instanceof LoginError) unreachable += 1;
       return { remote, problem: reasonOf(error) };
     }
   }, hosts.members);

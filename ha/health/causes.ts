@@ -81,5 +81,5 @@ function hostsIn(text: string, hosts: readonly HostSpec[]): string[] {
 }
 
 function wholeWord(word: string, flags = ""): RegExp {
-  return new RegExp(`(?<![\\w./])${word.replaceAll(".", "\\.")}(?![\\w]|[.:]\\d)`, flags);
+  return new RegExp(`(?<![\\w./])${word.replaceAll(".", "\\.")}(?!\\.?\\w|:\\d)`, flags);
 }

@@ -4,7 +4,7 @@ import { seenIn } from "../../components/host/advisedError";
 import { shellFile } from "../../components/host/script";
 import type { HostSpec } from "../../components/spec/types";
 import { messageOf } from "../shared/errors";
-import type { Remote } from "../../components/host/remote";
+import { LoginError, RemoteError, type Remote } from "../../components/host/remote";
 
 /** State of one host. */
 export interface HostFacts {
@@ -13,6 +13,8 @@ export interface HostFacts {
   readonly reason?: string;
   /** Why the host's state can't be read; then all other facts are empty. */
   readonly error?: string;
+  /** The host answers in spite of `error`, for example by denying the login. */
+  readonly alive?: boolean;
   /** Seconds by which the host's clock is ahead of this machine's. */
   readonly clock?: number;
   /** Seconds by which `clock` may be wrong: half of the time that the host took to answer. */
@@ -44,7 +46,12 @@ export async function askHost(remote: Remote, vip: string): Promise<HostFacts> {
     const script = [...certificates, join(__dirname, "scripts", "host-facts.sh")].map(shellFile).join("\n");
     return { ...parseFacts(host, await remote.run(`bash -s -- ${vip}`, { input: script })), ...clock };
   } catch (error) {
-    return { ...parseFacts(host, ""), error: messageOf(error), reason: seenIn(error) };
+    return {
+      ...parseFacts(host, ""),
+      error: messageOf(error),
+      reason: seenIn(error),
+      alive: error instanceof LoginError || (error instanceof RemoteError && error.code !== undefined),
+    };
   }
 }
 

@@ -1,3 +1,4 @@
+import { sshCommand } from "../../components/host/sshLogin";
 import type { Access } from "../../components/access";
 import type { Finding } from "../../components/checks/findings";
 import type { HostFacts } from "./hostFacts";
@@ -34,13 +35,17 @@ export function judgeHosts(access: Access, facts: readonly HostFacts[], now = Da
 }
 
 function hosts(unreachable: readonly HostFacts[], all: readonly HostFacts[]): Finding {
-  const [first] = unreachable;
+  const silent = unreachable.filter(({ alive }) => alive !== true);
+  const first = silent[0] ?? unreachable[0];
   if (!first) return ok("hosts", `all ${all.length} answer by ssh`);
-  const names = unreachable.map(({ host }) => host.name);
+  const names = (list: readonly HostFacts[]): string => listed(list.map(({ host }) => host.name));
   const reason = first.reason ?? first.error ?? "";
+  const alive = unreachable.filter((one) => one.alive === true);
+  const unread = `running, but can't be read: ${names(alive)}`;
+  if (silent.length === 0) return fail("hosts", `${unread} (${reason})`, `${ssh(first)} uptime`);
   return fail(
     "hosts",
-    `unreachable: ${listed(names)} (${reason})`,
+    `unreachable: ${names(silent)} (${reason})${alive.length > 0 ? `; ${unread}` : ""}`,
     `switch the host on, or look at its console; then: ${ssh(first)} uptime; if it is dead for good: docs/operations/dead-host.md`,
   );
 }
@@ -223,11 +228,7 @@ function age(seconds: number): string {
 }
 
 function ssh({ host }: HostFacts): string {
-  const port = host.ssh.port === 22 ? "" : `-p ${host.ssh.port} `;
-  const jump = host.ssh.jump
-    ? `-J ${host.ssh.jump.user}@${host.ssh.jump.address}:${host.ssh.jump.port} `
-    : "";
-  return `ssh ${port}${jump}${host.ssh.user}@${host.ssh.address}`;
+  return sshCommand(host.ssh);
 }
 
 /** The first six items, and the number of the others. */

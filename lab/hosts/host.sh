@@ -5,6 +5,8 @@ set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 # shellcheck source=lab/hosts/cgroup.sh
 . "$(dirname "${BASH_SOURCE[0]}")/cgroup.sh"
+# shellcheck source=lab/hosts/ssh-network.sh
+. "$(dirname "${BASH_SOURCE[0]}")/ssh-network.sh"
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 
 usage() {
@@ -13,6 +15,8 @@ usage: LAB_DIR=… LAB_ID=… host.sh
   keys NAME…           make the lab's ssh key and the hosts' own
   start NAME [ADDRESS [WEIGHT]]
                        boot; the address is needed the first time
+  ssh-network NAME ADDRESS
+                       before the first start: a second address, the only one for ssh
   stop NAME            power off
   kill NAME            sudden loss of power; the disk stays
   wipe NAME            the same, and the disk is gone
@@ -76,6 +80,7 @@ start() {
   [[ -s $dir/base ]] || "$here/base.sh" >"$dir/base"
   printf '%s\n' "$known" >"$dir/address"
   [[ -z $weight ]] || printf '%s\n' "$weight" >"$dir/weight"
+  route_ssh
   # The supervisor joins its cgroup first, so that `down` finds its processes even if this script is killed.
   (
     join_supervisor "$BASHPID" "$group"
@@ -122,6 +127,7 @@ run() {
   mkdir -p /run/systemd/nspawn
   mount -t tmpfs tmpfs /run/systemd/nspawn
   [[ -s root/etc/machine-id ]] || personalize "$dir/root"
+  add_ssh_interface "$dir/root"
   while :; do
     code=0
     (
@@ -142,7 +148,7 @@ run() {
 
 wait_for_ssh() {
   local address banner
-  address="$(<"$dir/address")"
+  address="$(cat "$dir/ssh-address" 2>/dev/null || cat "$dir/address")"
   while ((SECONDS < 180)); do
     { read -r -t 2 -n 4 banner <"/dev/tcp/$address/22"; } 2>/dev/null || banner=''
     [[ $banner != SSH- ]] || return 0
@@ -242,6 +248,11 @@ start | stop | wipe)
   shift
   lock --shared
   "$command" "$@"
+  ;;
+ssh-network)
+  pick "${1:-}"
+  lock --shared
+  join_ssh_network "${2:-}"
   ;;
 kill)
   pick "${1:-}"

@@ -8,6 +8,8 @@ export interface LabHost {
   /** At most 12 of a-z, 0-9 and `-`, as the name of its network port has 15. */
   readonly name: string;
   readonly address: string;
+  /** Address in a second network, the only one at which the machine reaches the host's sshd. */
+  readonly sshAddress?: string;
   /** Share of the machine's processors when all hosts are busy, as a multiple of the kernel's default; 1 if absent. */
   readonly weight?: number;
 }
@@ -55,6 +57,7 @@ export async function up(lab: Lab, hosts: readonly LabHost[], onProgress?: OnPro
   };
   const starter = async () => {
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
+      if (next.sshAddress !== undefined) await host(lab, "ssh-network", next.name, next.sshAddress);
       await host(lab, "start", next.name, next.address, ...(next.weight ? [String(next.weight)] : []));
       boots.push(boot(next.name).catch(fail));
     }

@@ -80,7 +80,11 @@ function fingerprint(): string {
     .filter((entry) => entry.isFile() && entry.name.endsWith(".ts"))
     .map((entry) => join(entry.parentPath, entry.name))
     .sort();
-  for (const file of [...sources, join(ROOT, "package-lock.json")]) {
+  for (const file of [
+    ...sources,
+    join(ROOT, "components/host/sshAgent.ts"),
+    join(ROOT, "package-lock.json"),
+  ]) {
     hash.update(`${basename(file)}\0`).update(readFileSync(file));
   }
   return hash.digest("hex").slice(0, 12);

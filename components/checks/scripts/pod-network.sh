@@ -104,7 +104,7 @@ network_failed() {
 no_pod_failed() {
   local node words
   node=$(sed -n '/^waits /{s///p;q}' <<<"$1")
-  if grep -q "^reached ${param[network]#*/} $node " <<<"$1"; then
+  if grep -qF "reached ${param[network]#*/} $node " <<<"$1"; then
     words=$(network_kubectl get node "$node" -o 'jsonpath={.status.conditions[?(@.type=="Ready")].message}') || true
     die "$2: its pod runs, but $node is not Ready: $words" "that error" "kubectl describe node $node; on that host: journalctl -u kubelet -n 50"
   fi

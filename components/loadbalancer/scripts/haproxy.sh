@@ -90,7 +90,7 @@ lb_server_leaves() {
   systemd-run --quiet --collect sh -c "
     sleep 25
     # The master may have come back into the config.
-    ! grep -q '^  server $1 ' $LB_CONFIG || exit 0
+    ! grep -qF '  server $1 ' $LB_CONFIG || exit 0
     echo 'disable health $server; set server $server state maint' | $ask
     echo 'shutdown sessions server $server' | $ask
     sleep 32

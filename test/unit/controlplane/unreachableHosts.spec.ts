@@ -13,13 +13,15 @@ describe("unreachableHosts", () => {
     const before = refusing(Object.values(parseCluster(goodConfig()).hosts).flat());
     const cluster = parseCluster(without(["master-1", "worker-3"]), { builtWith: {} });
     const hosts = { ...cluster.hosts, masters: refusing(cluster.hosts.masters) };
+    const silent = (name: string): string =>
+      `it does not answer by ssh (${name}: no ssh connection to 127.0.0.1: connect ECONNREFUSED 127.0.0.1:1)`;
     const end = "otherwise start it. Then run pulumi up again";
     deepEqual(await unreachableHosts({ ...cluster, hosts }, before, undefined), [
-      "master-2 is the oldest master, where `pulumi up` runs the checks, but it does not answer by ssh. " +
+      `master-2 is the oldest master, where \`pulumi up\` runs the checks, but ${silent("master-2")}. ` +
         `If it is dead for good, add \`lost: true\` to its lines; ${end}`,
       ...["master-1", "worker-3"].map(
         (name) =>
-          `${name} has left the config, and has to be wiped, but it does not answer by ssh. ` +
+          `${name} has left the config, and has to be wiped, but ${silent(name)}. ` +
           `If it is dead for good, put its lines back, with \`lost: true\`; ${end}`,
       ),
     ]);

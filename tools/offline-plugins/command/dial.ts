@@ -4,6 +4,7 @@ import type { Duplex } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parsePrivateKey } from "sshpk";
 import { Client, type ConnectConfig, type ServerHostKeyAlgorithm } from "ssh2";
+import { agentFor } from "../../../components/host/sshAgent";
 import { messageOf } from "../protocol/messageOf";
 import type { Connection, Endpoint } from "./connection";
 
@@ -63,9 +64,9 @@ async function withRetry<T>(limit: number, signal: AbortSignal, attempt: () => P
   }
 }
 
-/** The private key, else the agent. A key that can't be read fails here, before any attempt. */
-function loginOf({ privateKey }: Endpoint): Pick<ConnectConfig, "privateKey" | "agent"> {
-  if (privateKey === undefined) return { agent: process.env["SSH_AUTH_SOCK"] };
+/** The private key, if there is one. A key that can't be read fails here, before any attempt. */
+function loginOf({ privateKey }: Endpoint): Pick<ConnectConfig, "privateKey"> {
+  if (privateKey === undefined) return {};
   // ssh2 reads every kind of key in OpenSSH's own format, but not in PKCS #8.
   return { privateKey: parsePrivateKey(privateKey, "auto").toString("ssh-private") };
 }
@@ -80,12 +81,14 @@ function handshake(
   let mismatch = false;
   return new Promise((resolve, reject) => {
     const client = new Client();
+    // The official plugin offers all of the agent's identities, certificates too.
+    const agent = login.privateKey === undefined ? agentFor(client) : undefined;
     const fail = (error: Error & { level?: string }): void => {
       client.destroy();
       let reason = error.message;
       if (mismatch) reason = "ssh: host key mismatch";
       else if (error.level === "client-authentication") {
-        const methods = Object.values(login).some(Boolean) ? "none publickey" : "none";
+        const methods = (agent ?? login.privateKey) ? "none publickey" : "none";
         reason = `ssh: unable to authenticate, attempted methods [${methods}], no supported methods remain`;
       }
       reject(new Error(`ssh: handshake failed: ${reason}`));
@@ -96,6 +99,7 @@ function handshake(
     client.once("close", () => fail(new Error("EOF")));
     client.connect({
       ...login,
+      agent,
       sock: stream,
       username: user,
       algorithms: { serverHostKey: [type as ServerHostKeyAlgorithm] },
