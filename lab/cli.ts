@@ -30,6 +30,7 @@ program
       "calico",
     ]),
   )
+  .option("--ssh-network", "reach the hosts by ssh over a second network only")
   .option("--images <dir>", "directory of image archives (*.tar, as docker save writes them)", typedPath)
   .option("--charts <dir>", "directory of chart files under upstream's names", typedPath)
   .addOption(
@@ -88,7 +89,7 @@ pass("ssh", "ssh HOST [COMMAND]: as root on a host of the lab", async ([name, ..
   return inNetwork(
     ...["ssh", "-i", join(lab.dir, "ssh", "id_ed25519")],
     ...options.flatMap((option) => ["-o", option]),
-    `root@${host.address}`,
+    `root@${host.sshAddress ?? host.address}`,
     ...command,
   );
 });

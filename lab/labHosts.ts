@@ -23,6 +23,8 @@ export interface Shape {
   readonly without?: readonly Part[];
   /** Whether web-app is the only sample; by default all samples run. */
   readonly onlyWebApp?: boolean;
+  /** Whether ssh has a network of its own, 192.168.11.0/24; the machine then reaches no sshd at a node's address. */
+  readonly sshNetwork?: boolean;
   /** Pod network; kube-router by default, whose image the lab can build. */
   readonly cni?: Cni;
   /** Absolute path of a directory with image archives that the lab adds to its own. */
@@ -62,6 +64,7 @@ export function profileOf({ profile, workers }: Pick<Shape, "profile" | "workers
 export interface ShapeHost {
   readonly name: string;
   readonly address: string;
+  readonly sshAddress?: string;
   readonly role: Role | Role[];
   readonly zone?: string;
   readonly rack?: string;
@@ -74,6 +77,7 @@ export function hostsOf(shape: Shape): ShapeHost[] {
     Array.from({ length: count }, (_, i) => ({
       name: `${prefix}${i + 1}`,
       address: `192.168.10.${first + i}`,
+      ...(shape.sshNetwork === true && { sshAddress: `192.168.11.${first + i}` }),
       role,
       ...(role !== "loadbalancer" && { zone: `zone-${"abc"[i % 3] ?? "a"}`, rack: `rack-${(i % 3) + 1}` }),
     }));

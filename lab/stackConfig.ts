@@ -31,9 +31,12 @@ export async function writeStackConfig(lab: Lab, shape: Shape, bundle: string, f
     : {};
   const manifest = await readFile(join(bundle, "manifest.txt"));
   const hosts = await Promise.all(
-    hostsOf(shape).map(async (host) => ({
+    hostsOf(shape).map(async ({ sshAddress, ...host }) => ({
       ...host,
-      ssh: { hostKey: await hostKey(lab, host.name) },
+      ssh: {
+        ...(sshAddress !== undefined && { address: sshAddress }),
+        hostKey: await hostKey(lab, host.name),
+      },
     })),
   );
   const cluster = {

@@ -56,7 +56,7 @@ class WholeAgent extends OpenSSHAgent {
     data: Buffer,
     options?: SigningRequestOptions | Done<Buffer>,
     done?: Done<Buffer>,
-  ): void {
+  ): boolean {
     if (typeof key === "string" || Buffer.isBuffer(key) || !this.unparsed.has(key))
       return super.sign(key, data, options as SigningRequestOptions, done);
     const flags = (key.type as string) === RSA_CERTIFICATE.offered ? AGENT.rsaSha512 : 0;
@@ -64,6 +64,7 @@ class WholeAgent extends OpenSSHAgent {
     this.ask(Buffer.concat(request), AGENT.signature)
       .then((signature) => this.logIn(data, signature))
       .catch((error: Error) => done?.(error));
+    return true;
   }
 
   /** A key as ssh2 parses it, or else an object that it takes for a parsed key, and of which it reads only type and bytes. */

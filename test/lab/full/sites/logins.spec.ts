@@ -1,0 +1,105 @@
+/** Hosts as a company has them: named with dots, reached over a second network, by a login of its directory with a certificate. */
+import { strict as assert } from "node:assert";
+import { readFile, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { run } from "../../../../lab/run";
+import {
+  beforeWithoutTimeout,
+  COMPACT_WITH_WORKER,
+  MASTERS,
+  newHosts,
+  removeAll,
+} from "../../support/cluster";
+import { health } from "../../support/ha";
+import { kubectl } from "../../support/kubectl";
+import { editConfig, failingUp, lab, runOn, saveKubeconfig, up } from "../../support/lab";
+import { Agent } from "../../support/sshAgent";
+
+const USER = "john.doe@corp.example";
+
+/** Two are as long as the name of a node may be. */
+const NAMES: Record<string, string> = {
+  m1: "cp-1.corp.example",
+  m2: "cp-2.corp.example",
+  m3: `cp-3.${"a".repeat(45)}.corp.example`,
+  w1: `node-1.${"b".repeat(43)}.corp.example`,
+};
+
+describe("a company's names and logins", () => {
+  const agent = new Agent();
+  const agentBefore = process.env["SSH_AUTH_SOCK"];
+  const key = join(lab.dir, "ssh", "id_ed25519");
+  const nodes = async (): Promise<string[]> =>
+    (await kubectl("get", "nodes", "-o", "jsonpath={.items[*].metadata.name}")).split(" ");
+
+  beforeWithoutTimeout(async () => {
+    await newHosts({ ...COMPACT_WITH_WORKER, sshNetwork: true });
+    // The lab's key is its own CA. The user has no authorized_keys, so only the certificate lets it in.
+    await run("ssh-keygen", ["-q", "-s", key, "-I", "test", "-n", USER, `${key}.pub`]);
+    await agent.start();
+    await rm(`${key}-cert.pub`);
+    process.env["SSH_AUTH_SOCK"] = agent.socket;
+    const setUp = `set -e; useradd --badname -m -s /bin/bash ${USER}
+      echo '"${USER}" ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/john
+      echo '${(await readFile(`${key}.pub`, "utf8")).trim()}' >/etc/ssh/ca.pub
+      echo 'TrustedUserCAKeys /etc/ssh/ca.pub' >/etc/ssh/sshd_config.d/ca.conf
+      systemctl reload ssh`;
+    await Promise.all(Object.keys(NAMES).map((host) => runOn(host, setUp)));
+    await editConfig((cluster) => {
+      cluster["ssh"] = { user: USER };
+      cluster["controlPlane"] = { extraSans: ["*.corp.example"] };
+      for (const host of cluster.hosts) host.name = NAMES[host.name]!;
+    });
+  });
+  after(async () => {
+    if (agentBefore === undefined) delete process.env["SSH_AUTH_SOCK"];
+    else process.env["SSH_AUTH_SOCK"] = agentBefore;
+    await agent.stop();
+    await removeAll();
+  });
+
+  const greet = (host: string): Promise<string> =>
+    runOn(host, `sed -i '1i echo Welcome' /home/${USER}/.bashrc`);
+
+  it("name a greeting in .bashrc before any host is changed", async () => {
+    await greet("w1");
+    assert.match(await failingUp(), /node-1\.b+\.corp\.example: .*prints "Welcome".*\.bashrc/);
+    await runOn("w1", `sed -i 1d /home/${USER}/.bashrc`);
+  });
+
+  it("build a cluster whose nodes have these names, and their own addresses", async () => {
+    await up();
+    await saveKubeconfig();
+    assert.deepEqual(await nodes(), Object.values(NAMES));
+    const addresses = await kubectl(
+      "get",
+      "nodes",
+      "-o",
+      'jsonpath={..addresses[?(@.type=="InternalIP")].address}',
+    );
+    assert.equal(addresses, "192.168.10.101 192.168.10.102 192.168.10.103 192.168.10.111");
+    await runOn(
+      "m1",
+      "openssl x509 -noout -checkhost any.corp.example -in /etc/kubernetes/pki/apiserver.crt | grep 'does match'",
+    );
+  });
+
+  it("are healthy for ha, also with a greeting", async () => {
+    await greet("m1");
+    const { findings } = await health();
+    await runOn("m1", `sed -i 1d /home/${USER}/.bashrc`);
+    assert.deepEqual(
+      findings.filter(({ verdict }) => verdict === "fail"),
+      [],
+    );
+  });
+
+  it("let a worker leave", async () => {
+    await editConfig((cluster) => void cluster.hosts.pop());
+    await up();
+    assert.deepEqual(
+      await nodes(),
+      MASTERS.map((name) => NAMES[name]),
+    );
+  });
+});
