@@ -40,6 +40,12 @@ export async function addHost(lab: Lab, name: string, shape: Shape, address?: st
   );
   await writeKnownHosts(lab, shape);
   await hosts.up(lab, [{ ...host, weight: weightOf(host) }]);
+  const { sshAddress, ...lines } = host;
   const hostKey = keys[name]?.split(" ").slice(0, 2).join(" ");
-  await editConfig(lab, (cluster) => cluster.hosts.push({ ...host, ssh: { hostKey } }));
+  await editConfig(lab, (cluster) =>
+    cluster.hosts.push({
+      ...lines,
+      ssh: { ...(sshAddress !== undefined && { address: sshAddress }), hostKey },
+    }),
+  );
 }

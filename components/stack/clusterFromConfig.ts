@@ -9,11 +9,12 @@ import { parseCluster, type ParseOptions } from "../spec/parse";
 import { ConfigError } from "../spec/problems";
 import { asAdopted, builtWith, readRecord, type BuiltWith } from "../spec/record/builtWith";
 import type { ClusterSpec } from "../spec/types";
+import { PendingValues } from "./pendingValues";
 import { StackConfig } from "./stackConfig";
 
 /** Arguments of {@link clusterFromConfig}. */
 export interface ClusterFromConfigArgs extends Pick<HaClusterArgs, "calicoChart" | "cephChart" | "nfsChart"> {
-  /** The cluster, if the program computes it; default: the key `ha-kubernetes:cluster` of the stack's config, which `ha adopt` needs. */
+  /** The cluster, if the program computes it; addresses and host keys may be Outputs. Default: the key `ha-kubernetes:cluster` of the stack's config, which `ha adopt` needs. */
   cluster?: unknown;
 }
 
@@ -53,7 +54,9 @@ export async function clusterFromConfig(
     frontProxyCa: config.ownCa("frontProxyCa"),
     etcdCa: config.ownCa("etcdCa"),
   };
-  const spec = checked(written ?? config.cluster(), { builtWith: before, ownCas });
+  const pending = new PendingValues();
+  const input = (await pending.resolve(written, access)) ?? config.cluster();
+  const spec = checked(input, { builtWith: before, ownCas }, pending);
   const adopted = config.adoptedKeys(readRecord(before ?? {}).adopted);
   const privateKey = config.privateKey(spec);
   if (access) await previewHosts(spec, access.hosts, privateKey);
@@ -69,7 +72,7 @@ export async function clusterFromConfig(
       ...Object.fromEntries(Object.entries(ownCas).filter(([, ca]) => ca !== undefined)),
       secrets: config.secrets(spec),
     },
-    opts,
+    pending.ordering(spec, opts),
   );
   // Only here, as the connections take up to ten seconds, in which Pulumi works already.
   await warned;
@@ -102,9 +105,9 @@ async function earlierRun(): Promise<{ builtWith?: BuiltWith; access?: Access }>
 }
 
 /** Logs the config's warnings, and reports all of its errors at once, without a stack trace. */
-function checked(input: unknown, options: ParseOptions): ClusterSpec {
+function checked(input: unknown, options: ParseOptions, pending: PendingValues): ClusterSpec {
   try {
-    const spec = parseCluster(input, options);
+    const spec = pending.announced(parseCluster(input, options));
     for (const { path, value, message, cure } of spec.warnings) {
       void pulumi.log.warn(`${path} (${value}): ${message}. ${cure}`);
     }

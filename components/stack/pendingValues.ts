@@ -15,7 +15,7 @@ interface OutputState {
 /** The Outputs and promises in a config that a program computes, such as the addresses of its virtual machines. */
 export class PendingValues {
   /** Keys whose values this preview does not know, such as "hosts[0].address". */
-  readonly unknown: string[] = [];
+  private readonly unknown: string[] = [];
   private readonly outputs: { path: Path; output: pulumi.Output<unknown> }[] = [];
   private hosts: readonly unknown[] = [];
 
@@ -34,6 +34,26 @@ export class PendingValues {
       this.unknown.push(keyOf(path));
     }
     return config;
+  }
+
+  /** Tells which values of a preview are stand-ins; returns the cluster without the warnings that stand-ins cause. */
+  announced(spec: ClusterSpec): ClusterSpec {
+    const { unknown } = this;
+    if (unknown.length === 0) return spec;
+    const keys =
+      unknown.slice(0, 4).join(", ") + (unknown.length > 4 ? ` and ${unknown.length - 4} more` : "");
+    const running = spec.living
+      ? " Hosts of the cluster are shown with their present values; up refuses another address for them."
+      : "";
+    void pulumi.log.warn(
+      `not known before pulumi up: ${keys}. The preview shows placeholders for new hosts, such as 192.0.2.1, and contacts none of them.${running}`,
+    );
+    // The rule that the VIP is in the load balancers' network.
+    const byAddress = unknown.some((key) => /^(endpoint|hosts\[\d+\])\.address$/.test(key));
+    return {
+      ...spec,
+      warnings: spec.warnings.filter(({ path }) => !byAddress || path !== "endpoint.address"),
+    };
   }
 
   /**

@@ -1,7 +1,9 @@
-/** Hosts as a company has them: named with dots, reached over a second network, by a login of its directory with a certificate. */
+/** Hosts as a company has them: machines of the same program, named with dots, reached over a second network, by a login of its directory with a certificate. */
 import { strict as assert } from "node:assert";
 import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
+import type { Engine } from "../../../../lab/engine";
+import type { EventFollower } from "../../../../lab/events";
 import { run } from "../../../../lab/run";
 import {
   beforeWithoutTimeout,
