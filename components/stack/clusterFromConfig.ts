@@ -72,7 +72,7 @@ export async function clusterFromConfig(
       ...Object.fromEntries(Object.entries(ownCas).filter(([, ca]) => ca !== undefined)),
       secrets: config.secrets(spec),
     },
-    pending.ordering(spec, opts),
+    pending.ordering(opts),
   );
   // Only here, as the connections take up to ten seconds, in which Pulumi works already.
   await warned;

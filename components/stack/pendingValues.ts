@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { RemoteHost } from "../host/remoteHost";
 import { isGroup } from "../spec/acceptedParts";
 import type { ClusterSpec, HostSpec } from "../spec/types";
 import { Placeholders, type EarlierHosts } from "./placeholders";
@@ -60,17 +61,12 @@ export class PendingValues {
    * Options by which each host depends on the resources that gave its values, so that Pulumi wipes a host before it deletes the machine. Every
    * phase depends on its script's copy.
    */
-  ordering(
-    spec: ClusterSpec,
-    opts: pulumi.ComponentResourceOptions | undefined,
-  ): pulumi.ComponentResourceOptions | undefined {
+  ordering(opts: pulumi.ComponentResourceOptions | undefined): pulumi.ComponentResourceOptions | undefined {
     if (this.outputs.length === 0) return opts;
-    const all = [...Object.values(spec.hosts).flat(), ...spec.lostHosts];
     const order: pulumi.ResourceTransformation = ({ type, props, opts: own }) => {
-      if (type !== "command:remote:CopyToRemote") return undefined;
-      const { host: address, port } = props["connection"] as { host: string; port: number };
-      const hosts = all.filter(({ ssh }) => ssh.address === address && ssh.port === port);
-      const sources = this.outputs.filter(({ path }) => hosts.some((host) => this.concerns(path, host)));
+      const { parent } = own;
+      if (type !== "command:remote:CopyToRemote" || !(parent instanceof RemoteHost)) return undefined;
+      const sources = this.outputs.filter(({ path }) => this.concerns(path, parent.host));
       // An Output in `dependsOn` stands for the resources that it comes from.
       const dependsOn = pulumi.all(sources.map(({ output }) => output)).apply((): pulumi.Resource[] => []);
       return { props, opts: pulumi.mergeOptions(own, { dependsOn }) };

@@ -11,7 +11,7 @@ const small = (): RawConfig =>
   goodConfig({
     profile: "compact",
     topology: "stacked",
-    etcd: {},
+    etcd: { backup: { enabled: false } },
     network: { cni: "kube-router" },
     monitoring: { enabled: false, metricsServer: false },
     logs: { enabled: false },

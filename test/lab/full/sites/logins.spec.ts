@@ -5,6 +5,7 @@ import { join } from "node:path";
 import type { Engine } from "../../../../lab/engine";
 import type { EventFollower } from "../../../../lab/events";
 import { run } from "../../../../lab/run";
+import { pulumiUp } from "../../../../lab/up";
 import {
   beforeWithoutTimeout,
   COMPACT_WITH_WORKER,
@@ -14,7 +15,8 @@ import {
 } from "../../support/cluster";
 import { health } from "../../support/ha";
 import { kubectl } from "../../support/kubectl";
-import { editConfig, failingUp, lab, runOn, saveKubeconfig, up } from "../../support/lab";
+import { editConfig, failingUp, lab, progress, runOn, saveKubeconfig } from "../../support/lab";
+import { engineWithMachines } from "../../support/machines";
 import { Agent } from "../../support/sshAgent";
 
 const USER = "john.doe@corp.example";
@@ -31,6 +33,8 @@ describe("a company's names and logins", () => {
   const agent = new Agent();
   const agentBefore = process.env["SSH_AUTH_SOCK"];
   const key = join(lab.dir, "ssh", "id_ed25519");
+  let engine: Engine;
+  const up = (): Promise<EventFollower> => pulumiUp(lab, engine, progress);
   const nodes = async (): Promise<string[]> =>
     (await kubectl("get", "nodes", "-o", "jsonpath={.items[*].metadata.name}")).split(" ");
 
@@ -52,6 +56,7 @@ describe("a company's names and logins", () => {
       cluster["controlPlane"] = { extraSans: ["*.corp.example"] };
       for (const host of cluster.hosts) host.name = NAMES[host.name]!;
     });
+    engine = await engineWithMachines();
   });
   after(async () => {
     if (agentBefore === undefined) delete process.env["SSH_AUTH_SOCK"];
@@ -63,9 +68,15 @@ describe("a company's names and logins", () => {
   const greet = (host: string): Promise<string> =>
     runOn(host, `sed -i '1i echo Welcome' /home/${USER}/.bashrc`);
 
+  it("are shown by a preview before the machines exist", async () => {
+    const shown = await engine.pulumi(["preview"]);
+    assert.match(shown, /not known before pulumi up: hosts\[0\]\.address/);
+    for (const name of Object.values(NAMES)) assert(shown.includes(`${name}-stage`), name);
+  });
+
   it("name a greeting in .bashrc before any host is changed", async () => {
     await greet("w1");
-    assert.match(await failingUp(), /node-1\.b+\.corp\.example: .*prints "Welcome".*\.bashrc/);
+    assert.match(await failingUp(up), /node-1\.b+\.corp\.example: .*prints "Welcome".*\.bashrc/);
     await runOn("w1", `sed -i 1d /home/${USER}/.bashrc`);
   });
 
@@ -96,9 +107,14 @@ describe("a company's names and logins", () => {
     );
   });
 
-  it("let a worker leave", async () => {
+  it("let a worker leave, which is wiped before its machine is deleted", async () => {
     await editConfig((cluster) => void cluster.hosts.pop());
     await up();
+    const events = (await readFile(join(lab.dir, "up-events.jsonl"), "utf8")).split("\n");
+    const at = (kind: string, name: string): number =>
+      events.findIndex((line) => [kind, '"op":"delete"', `${name}"`].every((part) => line.includes(part)));
+    const wiped = at("resOutputsEvent", `${NAMES["w1"]}-stage`);
+    assert(wiped >= 0 && wiped < at("resourcePreEvent", `vm-${NAMES["w1"]}`));
     assert.deepEqual(
       await nodes(),
       MASTERS.map((name) => NAMES[name]),
