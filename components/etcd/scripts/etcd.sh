@@ -15,6 +15,7 @@ phase_stage() {
   read_inputs
   if first_time; then
     step "preflight" preflight etcd_preflight
+    note_exporter
     claim
   fi
   step "firewall packages" host_firewall_packages

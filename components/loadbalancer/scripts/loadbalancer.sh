@@ -20,6 +20,7 @@ phase_stage() {
     step "preflight" preflight lb_preflight
     keep_unit haproxy.service
     keep_unit keepalived.service
+    note_exporter
     claim
   fi
   step "packages" ensure_packages haproxy=haproxy keepalived=keepalived socat=socat
