@@ -40,7 +40,10 @@ export function isPending(value: unknown): boolean {
 
 /** A word without what people vary: case, blanks, hyphens and underscores. */
 export function folded(word: string): string {
-  return word.toLowerCase().replace(/[-_\s]/g, "");
+  return word
+    .normalize("NFKC")
+    .toLowerCase()
+    .replace(/[-_\s]/g, "");
 }
 
 function accepts(schema: Schema, value: unknown): boolean {
