@@ -6,6 +6,7 @@ import { addCharts } from "./charts/charts";
 import { messageOf } from "./shared/errors";
 import { addEtcd } from "./etcd/etcd";
 import { addHealth } from "./health/health";
+import { addInit } from "./init/init";
 import { addReboot } from "./reboot/reboot";
 import { addRepair } from "./repair/repair";
 import { addRestore } from "./restore/restore";
@@ -28,6 +29,7 @@ Examples:
   $ ha --stack prod etcd status`,
   );
 
+addInit(program);
 addHealth(program);
 addEtcd(program);
 addBackup(program);

@@ -1,14 +1,9 @@
 import type { Access } from "../../components/access";
+import { inParallel } from "./parallel";
 import { Progress } from "./progress";
 import { readOutputs, type StackSelection } from "./stack";
 import { Remote } from "../../components/host/remote";
 import { etcdRole } from "../../components/spec/hosts/etcdHosts";
-
-/**
- * Hosts to connect to at once: an sshd, such as the jump host's, may refuse more than 10 unauthenticated connections (MaxStartups, see
- * sshd_config(5)).
- */
-const MAX_CONNECTIONS = 8;
 
 /** The hosts of a stack's cluster, by role. */
 export class Hosts {
@@ -35,14 +30,8 @@ export class Hosts {
   }
 
   /** Runs `work` for many hosts in parallel; returns the results in the order of the hosts. */
-  async each<T>(work: (remote: Remote) => Promise<T>, hosts: readonly Remote[] = this.all): Promise<T[]> {
-    const results = new Map<Remote, T>();
-    const left = [...hosts];
-    const worker = async () => {
-      for (let remote = left.shift(); remote; remote = left.shift()) results.set(remote, await work(remote));
-    };
-    await Promise.all(Array.from({ length: MAX_CONNECTIONS }, worker));
-    return hosts.map((remote) => results.get(remote) as T);
+  each<T>(work: (remote: Remote) => Promise<T>, hosts: readonly Remote[] = this.all): Promise<T[]> {
+    return inParallel(hosts, work);
   }
 
   /** Closes all connections. */

@@ -94,6 +94,13 @@ export async function readConfig(stack: StackSelection): Promise<StackConfig> {
   );
 }
 
+/** Name of the selected stack. */
+export async function selectedStack(): Promise<string> {
+  const { code, output, errors } = await pulumi(["stack", "--show-name"]);
+  if (code === 0) return output.trim();
+  throw failure("no stack is selected", errors, "pulumi stack init NAME, or name the stack by --stack NAME");
+}
+
 /** Writes a secret into a stack's config. */
 export async function writeSecret(name: string, value: string, stack: StackSelection): Promise<void> {
   const { code, errors } = await pulumi(["config", "set", "--secret", name, ...selectionArgs(stack)], value);

@@ -1,0 +1,223 @@
+import { isGroup } from "../../components/spec/acceptedParts";
+import { overlaps, parseCidr } from "../../components/spec/cidr";
+import { DEFAULT_POD_CIDR } from "../../components/spec/network";
+import { parseCluster } from "../../components/spec/parse";
+import { ConfigError } from "../../components/spec/problems";
+import type { ClusterSpec } from "../../components/spec/types";
+import { checkNodeName } from "../../components/spec/validators/names";
+import { DEFAULT_KUBERNETES_VERSION } from "../../components/spec/versions";
+import { proposeRoles } from "./roles";
+import type { Endpoint, RoleName, Setting } from "./site";
+import type { SurveyedHost } from "./survey";
+
+/** Networks for pods and Services: the default, then others for sites whose hosts are in it (RFC 1918, RFC 6598). */
+const NETWORKS = {
+  podCidr: [DEFAULT_POD_CIDR, "172.28.0.0/16", "100.80.0.0/16"],
+  serviceCidr: ["10.96.0.0/12", "172.29.0.0/16", "100.81.0.0/16"],
+} as const;
+
+/** What the config is made from. */
+export interface Plan {
+  readonly name: string;
+  readonly endpoint: Endpoint;
+  /** Name of the secret with the ssh key. */
+  readonly keySecret?: string | undefined;
+  readonly hosts: readonly SurveyedHost[];
+  readonly settings: readonly Setting[];
+}
+
+/** A host's entry in the config. */
+interface HostEntry {
+  readonly name: string;
+  readonly address: string;
+  readonly role: RoleName | readonly RoleName[];
+  readonly cpus: number;
+  readonly memoryGiB: number;
+  readonly ssh: object;
+}
+
+/** A value of `ha-kubernetes:cluster`. */
+export interface Config {
+  readonly [key: string]: unknown;
+  readonly profile: string;
+  readonly hosts: readonly HostEntry[];
+}
+
+/** A config that `parseCluster` has accepted. */
+export interface Written {
+  readonly config: Config;
+  readonly spec: ClusterSpec;
+  /** Settings and roles of the source that the config lacks, each with the reason. */
+  readonly leftOut: readonly string[];
+}
+
+/** The config for surveyed hosts, with as many of the source's settings as the config's rules accept. */
+export function clusterConfig(plan: Plan): Written {
+  const base = baseConfig(plan);
+  parseCluster(base);
+  const ofHosts = plan.hosts.flatMap(({ source }, i) =>
+    source.settings.map((setting) => ({ ...setting, path: ["hosts", i, ...setting.path] })),
+  );
+  let config = base;
+  // All at once where that passes, else by halves: a check of 500 hosts for each label would take minutes.
+  const add = (settings: readonly Setting[]): { setting: Setting; reason: string }[] => {
+    const tried = structuredClone(config);
+    for (const { path, value } of settings) put(tried, path, value);
+    const reason = refusal(tried);
+    if (reason === undefined) config = tried;
+    if (reason === undefined) return [];
+    if (settings.length === 1) return settings.map((setting) => ({ setting, reason }));
+    const half = Math.ceil(settings.length / 2);
+    return [...add(settings.slice(0, half)), ...add(settings.slice(half))];
+  };
+  // Twice, as a setting may pass only after a later one, such as a pod network inside the default Service network.
+  const refused = add(add([...plan.settings, ...ofHosts]).map(({ setting }) => setting));
+  const { hosts, ...rest } = config;
+  const leftOut = [
+    ...changedHosts(plan, hosts),
+    ...refused.map(({ setting, reason }) => `${setting.from}: ${reason}`),
+  ];
+  return {
+    config: { ...rest, hosts: hosts.map(({ ssh, ...host }) => ({ ...host, ssh })) },
+    spec: parseCluster(config),
+    leftOut,
+  };
+}
+
+function refusal(config: Config): string | undefined {
+  try {
+    parseCluster(config);
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    // Without the values: an argument of the API server may be a secret.
+    return error.problems.map(({ path, message }) => `as ${path}, it ${message}`).join("; ");
+  }
+}
+
+function put(
+  target: Record<string, unknown>,
+  [key = "", ...below]: Setting["path"],
+  value: unknown,
+): void {
+  if (below.length === 0) target[key] = value;
+  else {
+    if (!Object.hasOwn(target, key))
+      Object.defineProperty(target, key, { value: {}, enumerable: true, writable: true });
+    const part = target[key];
+    if (isGroup(part) || Array.isArray(part)) put(part as Record<string, unknown>, below, value);
+  }
+}
+
+function baseConfig(plan: Plan): Config {
+  const { name, endpoint, hosts, keySecret } = plan;
+  const candidates = hosts.map(({ source, facts }) => ({ ...facts, roles: source.roles }));
+  const { profile, topology, roles } = proposeRoles(candidates, !endpoint.external);
+  const names = nodeNames(plan);
+  const shared = <K extends "user" | "port" | "jump">(key: K): SurveyedHost["ssh"][K] | undefined =>
+    new Set(hosts.map(({ ssh }) => JSON.stringify(ssh[key]))).size === 1 ? hosts[0]?.ssh[key] : undefined;
+  const [user = "root", port = 22, jump] = [shared("user"), shared("port"), shared("jump")];
+  return {
+    name,
+    profile,
+    topology,
+    architecture: architectureOf(hosts),
+    kubernetesVersion: DEFAULT_KUBERNETES_VERSION,
+    endpoint: {
+      address: endpoint.address,
+      // The top-level domain for private use; the name need not resolve.
+      dnsName: /[a-z]/i.test(endpoint.address) ? endpoint.address : `api.${name}.internal`,
+      ...(endpoint.port !== undefined && { port: endpoint.port }),
+    },
+    ...(endpoint.external && { loadBalancer: { mode: "external" } }),
+    ssh: {
+      user,
+      ...(port !== 22 && { port }),
+      ...(keySecret && { privateKey: keySecret }),
+      ...(jump && { jump }),
+    },
+    // The parts with which whole clusters are tested (docs/limits.md).
+    network: {
+      cni: "kube-router",
+      podCidr: freeNetwork("podCidr", plan),
+      serviceCidr: freeNetwork("serviceCidr", plan),
+    },
+    monitoring: { grafana: false },
+    logs: { store: "victorialogs" },
+    hosts: hosts.map(({ address, ssh, facts }, i): HostEntry => {
+      const [only, ...more] = roles[i] ?? [];
+      return {
+        name: names[i] ?? "",
+        address,
+        role: only !== undefined && more.length === 0 ? only : (roles[i] ?? []),
+        cpus: facts.cpus,
+        memoryGiB: facts.memoryGiB,
+        ssh: {
+          ...(ssh.address !== address && { address: ssh.address }),
+          ...(ssh.port !== port && { port: ssh.port }),
+          ...(ssh.user !== user && { user: ssh.user }),
+          ...(ssh.jump && !jump && { jump: ssh.jump }),
+          hostKey: ssh.hostKey,
+        },
+      };
+    }),
+  };
+}
+
+function architectureOf(hosts: readonly SurveyedHost[]): string | undefined {
+  const kinds = [...new Set(hosts.map(({ facts }) => facts.architecture))];
+  if (kinds.length === 1) return kinds[0];
+  const each = hosts.map(({ ssh, facts }) => `${ssh.address} is ${facts.architecture}`);
+  throw new Error(`all hosts of a cluster must have one CPU architecture, but ${each.join(", ")}`);
+}
+
+function freeNetwork(key: keyof typeof NETWORKS, { hosts, endpoint }: Plan): string {
+  const used = [
+    `${endpoint.address}/32`,
+    ...hosts.flatMap(({ ssh, facts }) => [
+      `${ssh.address}/32`,
+      `${ssh.jump?.address}/32`,
+      ...facts.networks.map(({ cidr }) => cidr),
+    ]),
+  ].flatMap((text) => parseCidr(text) ?? []);
+  const isFree = (text: string): boolean => {
+    const network = parseCidr(text);
+    return network !== undefined && !used.some((other) => overlaps(network, other));
+  };
+  return NETWORKS[key].find(isFree) ?? NETWORKS[key][0];
+}
+
+/** Each host's name in its source, else its own. Hosts of one image often share a name, and then get one from their address. */
+function nodeNames({ hosts }: Plan): string[] {
+  const usable = (text: string | undefined): string | undefined => {
+    const name = text?.toLowerCase().replaceAll("_", "-");
+    return name === undefined || /^(localhost(\.|$)|[\d.]+$)/.test(name) || checkNodeName(name)
+      ? undefined
+      : name;
+  };
+  const names = hosts.map(({ source, facts }) => usable(source.name) ?? usable(facts.hostname));
+  return hosts.map(({ address }, i) => {
+    const name = names[i];
+    return name !== undefined && names.indexOf(name) === names.lastIndexOf(name)
+      ? name
+      : `host-${address.replaceAll(".", "-")}`;
+  });
+}
+
+/** Names and roles that differ from the source's. */
+function changedHosts({ hosts }: Plan, entries: readonly HostEntry[]): string[] {
+  const stacked = !entries.some(({ role }) => role === "etcd");
+  return entries.flatMap(({ name, role }, i) => {
+    const { roles: before = [], name: oldName } = hosts[i]?.source ?? {};
+    const now = [role].flat().filter((one) => one !== "loadbalancer");
+    const compared =
+      stacked && before.includes("control-plane") ? before.filter((one) => one !== "etcd") : before;
+    const moved = before.length > 0 && compared.join() !== now.join();
+    return [
+      ...(oldName !== undefined && oldName !== name ? [`the name ${oldName}: becomes ${name}`] : []),
+      ...(moved
+        ? [`the roles of ${name}: ${before.join(" + ")} becomes ${now.join(" + ")}, to fit a profile`]
+        : []),
+    ];
+  });
+}

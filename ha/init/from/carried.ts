@@ -1,0 +1,50 @@
+import type { Setting } from "../site";
+
+/** Collects what is taken from another tool's file, and what is not. */
+export class Carried {
+  readonly settings: Setting[] = [];
+  readonly leftOut: string[] = [];
+
+  /** Takes a value, if there is one. @param path the key of the config; as a list if a part has a dot */
+  take(from: string, path: string | readonly string[], value: unknown): void {
+    if (value === undefined || (typeof value === "object" && Object.keys(value ?? {}).length === 0)) return;
+    this.settings.push({ from, path: typeof path === "string" ? path.split(".") : path, value });
+  }
+
+  leave(from: string, reason: string): void {
+    this.leftOut.push(`${from}: ${reason}`);
+  }
+
+  /** Lists keys that have no counterpart in the config. */
+  leaveAll(owner: string, names: Iterable<string>): void {
+    const sorted = [...new Set(names)].sort();
+    if (sorted.length > 0) this.leave(`${owner} without a counterpart`, sorted.join(", "));
+  }
+
+  /** Takes the pod network. Any other than Calico becomes kube-router, with which whole clusters are tested. */
+  takeCni(from: string, name: string | undefined): void {
+    if (name === "calico") this.take(from, "network.cni", name);
+    else if (name !== undefined && !/^kube-?router$/.test(name))
+      this.leave(
+        from,
+        `${name} becomes kube-router; to install your own pod network, write network.cni: none`,
+      );
+  }
+
+  /** Takes kube-proxy's mode, unless it is on its way out of Kubernetes. */
+  takeProxyMode(from: string, mode: string | undefined): void {
+    if (mode === "ipvs") this.leave(from, "ipvs is deprecated in Kubernetes; the cluster uses iptables");
+    else this.take(from, "network.proxyMode", mode);
+  }
+
+  /** Takes a program's arguments one by one, as the config refuses those that the package sets itself. */
+  takeArguments(from: string, key: string, args: unknown): void {
+    for (const [name, value] of Object.entries(args ?? {}))
+      this.take(`${from}.${name}`, ["controlPlane", key, name.replace(/^--/, "")], value);
+  }
+}
+
+/** A number for the config; other text stays as it is, so that the config's rules name it. */
+export function numberOf(text: string | undefined): number | string | undefined {
+  return text !== undefined && /^\d+$/.test(text) ? Number(text) : text;
+}

@@ -1,0 +1,46 @@
+import { readFileSync } from "node:fs";
+import { LineCounter, parseAllDocuments } from "yaml";
+import { messageOf } from "../../shared/errors";
+
+/** The text of a file as editors save it: UTF-8, or UTF-16 with a byte order mark, and with any kind of line end. */
+export function readText(file: string): string {
+  let bytes: Buffer;
+  try {
+    bytes = readFileSync(file);
+  } catch (error) {
+    throw new Error(`${file} can't be read: ${messageOf(error)}`, { cause: error });
+  }
+  const encoding = { fffe: "utf-16le", feff: "utf-16be" }[bytes.toString("hex", 0, 2)] ?? "utf-8";
+  return new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, "\n");
+}
+
+/** Whether a file or value is encrypted by Ansible Vault. */
+export function isVault(text: string): boolean {
+  return text.trimStart().startsWith("$ANSIBLE_VAULT");
+}
+
+/**
+ * The documents of a YAML text. Scalars stay text, so that a version 1.30 or a host "no" keeps its spelling. Of two equal keys the later
+ * one counts, as in Ansible. An error names the line without quoting it, as it may hold a password.
+ */
+export function parseYaml(text: string, file: string): unknown[] {
+  const lineCounter = new LineCounter();
+  const documents = parseAllDocuments(text, {
+    schema: "failsafe",
+    customTags: ["null"],
+    merge: true,
+    uniqueKeys: false,
+    prettyErrors: false,
+    logLevel: "silent",
+    lineCounter,
+  });
+  return documents.map((document): unknown => {
+    const [error] = document.errors;
+    if (error) {
+      const kind = error.code.toLowerCase().replaceAll("_", " ");
+      throw new Error(`${file}:${lineCounter.linePos(error.pos[0]).line}: invalid YAML (${kind})`);
+    }
+    // One anchor for the login of 500 hosts is ordinary; the library's default ends at 100.
+    return document.toJS({ maxAliasCount: 10_000 });
+  });
+}

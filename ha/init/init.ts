@@ -1,0 +1,146 @@
+import { existsSync } from "node:fs";
+import { basename, dirname } from "node:path";
+import { Option, type Command } from "commander";
+import { shellQuote } from "../../components/host/quote";
+import { formatProblems } from "../../components/spec/problems";
+import { confirm } from "../shared/confirm";
+import { Progress } from "../shared/progress";
+import { selectedStack } from "../shared/stack";
+import { table } from "../shared/table";
+import { clusterConfig, type Written } from "./clusterConfig";
+import { clusterName, knownHostsFiles, privateKeyOf, siteOf, type InitOptions } from "./options";
+import { addCluster, checkStackFile, stackText } from "./stackFile";
+import { survey } from "./survey";
+
+/** Name of the secret for the key of `--identity`. */
+const KEY_SECRET = "sshPrivateKey";
+
+/** Adds `ha init`. */
+export function addInit(program: Command): void {
+  program
+    .command("init")
+    .description(
+      "write the config of a new cluster: reads the hosts' keys, names and sizes, and proposes roles",
+    )
+    .argument("[hosts...]", "three or more hosts, each as [USER@]ADDRESS[:PORT]")
+    .option("--vip <address>", "a free address in the hosts' subnet, for the API")
+    .addOption(
+      new Option(
+        "--load-balancer <address>",
+        "ADDRESS[:PORT] of your own load balancer for the API",
+      ).conflicts("vip"),
+    )
+    .option("--from <file>", "take hosts and settings from a Kubespray inventory or a k0sctl.yaml")
+    .option("--name <name>", "name of the cluster; default: that in the k0sctl.yaml, or the stack's")
+    .option("--dns-name <name>", "name of the API, which need not resolve; default: api.NAME.internal")
+    .option("--user <user>", "root, or a user with sudo and no password; default: root")
+    .option("--port <port>", "ssh port; default: 22")
+    .option("--jump <host>", "jump host, as [USER@]ADDRESS[:PORT]")
+    .option("--identity <file>", "private ssh key; default: the ssh agent")
+    .option(
+      "--known-hosts <file>",
+      "host keys to trust; default: ~/.ssh/known_hosts, /etc/ssh/ssh_known_hosts",
+    )
+    .option("--yes", "trust host keys that are not in known_hosts, without asking")
+    .option("--dry-run", "print the config, and write no file")
+    .addHelpText(
+      "after",
+      `
+It changes no host. It adds the cluster to Pulumi.STACK.yaml, and refuses a file that has one.
+
+Examples:
+  $ ha init --vip 192.168.10.100 192.168.10.101 192.168.10.102 192.168.10.103
+  $ ha --stack prod init --from inventory/prod/hosts.yaml`,
+    )
+    .action((addresses: string[], _, command: Command) =>
+      init(addresses, command.optsWithGlobals<InitOptions>()),
+    );
+}
+
+async function init(addresses: readonly string[], options: InitOptions): Promise<void> {
+  const site = siteOf(addresses, options);
+  const [knownHosts, privateKey] = [knownHostsFiles(options), privateKeyOf(options)];
+  const file = options.dryRun ? undefined : await fileOf(options);
+  const stack = options.stack ?? /^Pulumi\.(.+)\.ya?ml$/.exec(basename(file ?? ""))?.[1];
+  const name = clusterName(options, site.name, stack && basename(stack));
+  if (file !== undefined) checkStackFile(file);
+
+  const trust = async (fingerprints: string): Promise<void> => {
+    const compare =
+      "On a host's console, this prints its own: for f in /etc/ssh/*.pub; do ssh-keygen -lf $f; done";
+    process.stderr.write(`\nThese host keys are not in known_hosts:\n\n${fingerprints}\n${compare}\n`);
+    if (!options.yes) await confirm("The config will trust these keys.");
+  };
+  const progress = new Progress();
+  const hosts = await survey(site.hosts, {
+    endpoint: site.endpoint.address,
+    knownHosts,
+    privateKey,
+    trust,
+    progress,
+  }).finally(() => progress.stop());
+  const keySecret = privateKey === undefined ? undefined : KEY_SECRET;
+  const written = clusterConfig({ ...site, name, hosts, keySecret });
+  if (file === undefined) process.stdout.write(stackText(written.config));
+  else addCluster(file, written.config);
+  process.stderr.write(report(written, site.leftOut, options));
+  if (file !== undefined)
+    process.stderr.write(`\nWrote ${file}. Review it, then:\n${nextSteps(written, options)}`);
+}
+
+async function fileOf({ configFile, stack }: InitOptions): Promise<string> {
+  if (configFile !== undefined) {
+    if (!existsSync(dirname(configFile)))
+      throw new Error(`the directory of --config-file ${configFile} does not exist`);
+    return configFile;
+  }
+  const ending = ["yaml", "yml"].find((one) => existsSync(`Pulumi.${one}`));
+  if (ending === undefined)
+    throw new Error(
+      "there is no Pulumi.yaml here. Next: run ha in the project's directory, or name a file by --config-file",
+    );
+  // A stack's full name is ORGANIZATION/PROJECT/STACK.
+  return `Pulumi.${basename(stack ?? (await selectedStack()))}.${ending}`;
+}
+
+function report(
+  { config, spec, leftOut }: Written,
+  ofSite: readonly string[],
+  { from }: InitOptions,
+): string {
+  const rows = config.hosts.map(({ name, address, cpus, memoryGiB, role }) => [
+    name,
+    address,
+    String(cpus),
+    `${memoryGiB} GiB`,
+    [role].flat().join(", "),
+  ]);
+  const lost = [...leftOut, ...ofSite].map((line) => `- ${line}\n`).join("");
+  return [
+    `\nProfile ${config.profile}, with the API at ${spec.endpoint.address}:\n`,
+    table([["NAME", "ADDRESS", "CPUS", "MEMORY", "ROLES"], ...rows]),
+    ...(lost === "" ? [] : [`Not carried over from ${from}:\n${lost}`]),
+    ...(from === undefined
+      ? []
+      : ["The config describes a new cluster: it can't take over one that runs on these hosts.\n"]),
+    ...(spec.warnings.length === 0 ? [] : [`Warnings:\n${formatProblems(spec.warnings)}\n`]),
+  ].join("\n");
+}
+
+function nextSteps({ spec }: Written, { identity, stack, configFile }: InitOptions): string {
+  const selection = [
+    ...(stack === undefined ? [] : [` --stack ${shellQuote(stack)}`]),
+    ...(configFile === undefined ? [] : [` --config-file ${shellQuote(configFile)}`]),
+  ].join("");
+  return [
+    ...(stack === undefined ? [] : [`pulumi stack select --create ${shellQuote(stack)}`]),
+    ...(identity === undefined
+      ? []
+      : [`pulumi config set${selection} --secret ha-kubernetes:${KEY_SECRET} <${shellQuote(identity)}`]),
+    ...(spec.network.cni === "calico" ? ["ha charts tigera-operator"] : []),
+    `ha${selection} check`,
+    `pulumi up${selection}`,
+  ]
+    .map((line) => `  ${line}\n`)
+    .join("");
+}

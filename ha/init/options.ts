@@ -1,0 +1,134 @@
+import { existsSync, readFileSync } from "node:fs";
+import { homedir } from "node:os";
+import { join } from "node:path";
+import { parsePrivateKey } from "sshpk";
+import type { ValueError } from "../../components/spec/problems";
+import { checkAddressOrName, checkDnsName, checkIpv4 } from "../../components/spec/validators/addresses";
+import { checkLabel, checkUser } from "../../components/spec/validators/names";
+import { messageOf } from "../shared/errors";
+import type { StackSelection } from "../shared/stack";
+import { readSite } from "./from/from";
+import { FEWEST_HOSTS } from "./roles";
+import { parsePort, parseTarget, type Endpoint, type Site, type SiteHost } from "./site";
+
+/** The options of `ha init`. */
+export interface InitOptions extends StackSelection {
+  readonly from?: string;
+  readonly vip?: string;
+  readonly loadBalancer?: string;
+  readonly dnsName?: string;
+  readonly name?: string;
+  readonly user?: string;
+  readonly port?: string;
+  readonly jump?: string;
+  readonly identity?: string;
+  readonly knownHosts?: string;
+  readonly yes?: true;
+  readonly dryRun?: true;
+}
+
+/** The site of the command line, which wins over the file of `--from`. All of it is checked before a host is contacted. */
+export function siteOf(
+  addresses: readonly string[],
+  options: InitOptions,
+): Site & { readonly endpoint: Endpoint } {
+  const site: Site =
+    options.from === undefined ? { hosts: [], settings: [], leftOut: [] } : readSite(options.from);
+  const [user, port] = [options.user, parsePort(options.port, "--port")];
+  const jump = options.jump === undefined ? undefined : parseTarget(options.jump);
+  const typed = addresses
+    .flatMap((text) => text.split(",").filter((part) => part.trim() !== ""))
+    .map(parseTarget);
+  const hosts: SiteHost[] = [
+    ...site.hosts.map((host) => ({
+      ...host,
+      ssh: { address: host.ssh.address, user: user ?? host.ssh.user, port: port ?? host.ssh.port },
+      jump: jump ?? host.jump,
+    })),
+    ...typed.map((ssh) => ({
+      ssh: { address: ssh.address, user: ssh.user ?? user, port: ssh.port ?? port },
+      jump,
+      roles: [],
+      settings: [],
+    })),
+  ];
+  checkHosts(hosts, options.from);
+  const endpoint = endpointOf(options) ?? site.endpoint;
+  if (endpoint === undefined)
+    throw new Error(
+      "the API needs an address. Next: add --vip with a free address in the hosts' subnet, or --load-balancer with that of your own",
+    );
+  check("the API's address", endpoint.address, endpoint.external ? checkAddressOrName : checkIpv4);
+  if (hosts.some((host) => [host.address, host.ssh.address].includes(endpoint.address)))
+    throw new Error(
+      `the API's address ${endpoint.address} is a host's own. Next: add --vip with a free address in the hosts' subnet`,
+    );
+  const { dnsName } = options;
+  if (dnsName === undefined) return { ...site, hosts, endpoint };
+  check("--dns-name", dnsName, checkDnsName);
+  const named = { from: "--dns-name", path: ["endpoint", "dnsName"], value: dnsName };
+  return { ...site, hosts, endpoint, settings: [...site.settings, named] };
+}
+
+function endpointOf({ vip, loadBalancer }: InitOptions): Endpoint | undefined {
+  if (vip !== undefined) return { address: vip.replace(/\/\d+$/, ""), external: false };
+  if (loadBalancer === undefined) return undefined;
+  const { address, port } = parseTarget(loadBalancer);
+  return { address, port, external: true };
+}
+
+function checkHosts(hosts: readonly SiteHost[], from: string | undefined): void {
+  const seen = new Set<string>();
+  for (const { ssh, jump } of hosts) {
+    for (const { address, user } of jump ? [ssh, jump] : [ssh]) {
+      check("the ssh address", address.toLowerCase(), checkAddressOrName);
+      if (user !== undefined) check("the user", user, checkUser);
+    }
+    const id = `${ssh.address}:${ssh.port ?? 22}`;
+    if (seen.has(`${id} ${jump?.address}`)) throw new Error(`the host ${id} is named twice`);
+    seen.add(`${id} ${jump?.address}`);
+  }
+  if (hosts.length < FEWEST_HOSTS)
+    throw new Error(
+      `a cluster needs ${FEWEST_HOSTS} hosts or more, not ${hosts.length}. Next: name ${from === undefined ? "their addresses" : `more addresses beside --from ${from}`}`,
+    );
+}
+
+function check(what: string, value: string, validate: (text: string) => ValueError | undefined): void {
+  const wrong = validate(value);
+  if (wrong) throw new Error(`${what} "${value}" ${wrong.message}. Next: ${wrong.cure}`);
+}
+
+/** The cluster's name: that of `--name`, else the first of the others that can be made one. */
+export function clusterName({ name }: InitOptions, ...others: (string | undefined)[]): string {
+  if (name !== undefined) check("--name", name, checkLabel);
+  const made = others.map((text) => text?.toLowerCase().replace(/[^a-z0-9]+/g, "-"));
+  return name ?? made.find((text) => text !== undefined && checkLabel(text) === undefined) ?? "kubernetes";
+}
+
+/** The known_hosts files to search; by default those of ssh. */
+export function knownHostsFiles({ knownHosts }: InitOptions): string[] {
+  if (knownHosts === undefined) return [join(homedir(), ".ssh", "known_hosts"), "/etc/ssh/ssh_known_hosts"];
+  if (!existsSync(knownHosts)) throw new Error(`--known-hosts ${knownHosts} does not exist`);
+  return [knownHosts];
+}
+
+/** The private key of `--identity`; undefined for the ssh agent. */
+export function privateKeyOf({ identity }: InitOptions): string | undefined {
+  if (identity === undefined) {
+    if (process.env["SSH_AUTH_SOCK"]) return undefined;
+    throw new Error(
+      'no ssh agent runs. Next: eval "$(ssh-agent)"; ssh-add, or name a key file by --identity',
+    );
+  }
+  try {
+    const key = readFileSync(identity, "utf8");
+    parsePrivateKey(key, "auto");
+    return key;
+  } catch (error) {
+    throw new Error(
+      `--identity ${identity} is no private key without a passphrase (${messageOf(error)}). Next: ssh-add KEY, and leave out --identity`,
+      { cause: error },
+    );
+  }
+}
