@@ -1,4 +1,3 @@
-import { isGroup } from "../../components/spec/acceptedParts";
 import { overlaps, parseCidr } from "../../components/spec/cidr";
 import { DEFAULT_POD_CIDR } from "../../components/spec/network";
 import { parseCluster } from "../../components/spec/parse";
@@ -28,6 +27,7 @@ export interface Plan {
 
 /** A host's entry in the config. */
 interface HostEntry {
+  readonly [key: string]: unknown;
   readonly name: string;
   readonly address: string;
   readonly role: RoleName | readonly RoleName[];
@@ -62,7 +62,7 @@ export function clusterConfig(plan: Plan): Written {
   // All at once where that passes, else by halves: a check of 500 hosts for each label would take minutes.
   const add = (settings: readonly Setting[]): { setting: Setting; reason: string }[] => {
     const tried = structuredClone(config);
-    for (const { path, value } of settings) put(tried, path, value);
+    for (const setting of settings) put(tried, setting);
     const reason = refusal(tried);
     if (reason === undefined) config = tried;
     if (reason === undefined) return [];
@@ -95,18 +95,16 @@ function refusal(config: Config): string | undefined {
   }
 }
 
-function put(
-  target: Record<string, unknown>,
-  [key = "", ...below]: Setting["path"],
-  value: unknown,
-): void {
-  if (below.length === 0) target[key] = value;
-  else {
+function put(config: Config, { path, value, item }: Setting): void {
+  let target: Record<string, unknown> = config;
+  for (const key of path.slice(0, -1)) {
+    // Defined, not assigned: a key comes from a foreign file, and may be "__proto__".
     if (!Object.hasOwn(target, key))
       Object.defineProperty(target, key, { value: {}, enumerable: true, writable: true });
-    const part = target[key];
-    if (isGroup(part) || Array.isArray(part)) put(part as Record<string, unknown>, below, value);
+    target = target[key] as Record<string, unknown>;
   }
+  const key = path.at(-1) ?? "";
+  target[key] = item ? [target[key] ?? [], value].flat() : value;
 }
 
 function baseConfig(plan: Plan): Config {

@@ -15,6 +15,8 @@ export interface Setting {
   /** Its key in the cluster's config, or in a host's entry. */
   readonly path: readonly (string | number)[];
   readonly value: unknown;
+  /** The value is one more item of the list at that key. */
+  readonly item?: true;
 }
 
 /** What is known of a host before it is contacted. */

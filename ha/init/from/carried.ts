@@ -11,6 +11,12 @@ export class Carried {
     this.settings.push({ from, path: typeof path === "string" ? path.split(".") : path, value });
   }
 
+  /** Takes a list item by item, so that one which the config refuses does not cost the others. */
+  takeItems(from: string, path: string, items: readonly unknown[]): void {
+    for (const [i, value] of items.entries())
+      this.settings.push({ from: `item ${i + 1} of ${from}`, path: path.split("."), value, item: true });
+  }
+
   leave(from: string, reason: string): void {
     this.leftOut.push(`${from}: ${reason}`);
   }

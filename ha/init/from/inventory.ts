@@ -56,10 +56,6 @@ export class Inventory {
     }
   }
 
-  hasGroup(name: string): boolean {
-    return this.groups.has(name);
-  }
-
   /** Whether a host is in a group, or in one of its children. */
   isIn(host: string, name: string, above: readonly string[] = []): boolean {
     if (above.includes(name)) throw new Error(`the inventory's group ${name} is a child of itself`);

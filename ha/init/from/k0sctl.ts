@@ -77,7 +77,7 @@ function readHost(host: Keys, where: string, site: Carried, unread: string[]): S
     const [key = "", value = ""] = label.split("=");
     carried.take(`--labels of ${ssh.address}`, ["labels", key], value);
   }
-  carried.take(`--taints of ${ssh.address}`, "taints", commaList(flag("--taints")));
+  carried.takeItems(`--taints of ${ssh.address}`, "taints", commaList(flag("--taints")));
   unread.push(...[...flags.keys()].map((name) => `installFlags ${name}`));
   return {
     ssh,
@@ -147,7 +147,7 @@ function readConfig(config: Keys, carried: Carried): void {
     [`${network}.clusterDomain`, "network.dnsDomain"],
   ] as const)
     carried.take(from, to, config.text(from));
-  carried.take("spec.api.sans", "controlPlane.extraSans", config.list("spec.api.sans"));
+  carried.takeItems("spec.api.sans", "controlPlane.extraSans", config.list("spec.api.sans"));
   for (const [program, key] of [
     ["api", "apiServerArgs"],
     ["controllerManager", "controllerManagerArgs"],

@@ -31,7 +31,10 @@ export function kubespraySite(inventory: Inventory, file: string): Site {
   const rolesOf = (host: string): RoleName[] =>
     GROUPS.filter(([, groups]) => groups.some((group) => inventory.isIn(host, group))).map(([role]) => role);
   const all = [...inventory.hosts.keys()];
-  const names = all.filter((name) => rolesOf(name).length > 0 && !inventory.hasGroup(name));
+  // A common slip: a group below [etcd] instead of [etcd:children].
+  const isGroupName = (name: string): boolean =>
+    GROUPS.some(([role, groups]) => role !== "etcd" && groups.includes(name));
+  const names = all.filter((name) => rolesOf(name).length > 0 && !isGroupName(name));
   const first = names.find((name) => rolesOf(name).includes("control-plane"));
   if (first === undefined)
     throw new Error(
@@ -82,7 +85,7 @@ function readHost(name: string, keys: Keys, roles: RoleName[], bastion: SshTarge
     for (const [key, value] of Object.entries(labels))
       carried.take(`node_labels of ${name}`, ["labels", key], value ?? "");
   else carried.take(`node_labels of ${name}`, "labels", labels);
-  carried.take(`node_taints of ${name}`, "taints", keys.list("node_taints"));
+  carried.takeItems(`node_taints of ${name}`, "taints", keys.list("node_taints"));
   const address = keys.text("ip");
   // Only where it differs does it say something that is lost.
   if (keys.peek("access_ip") === address) keys.get("access_ip");

@@ -45,7 +45,7 @@ export function readSettings(keys: Keys, carried: Carried): void {
   if (cni === "calico") carried.take("calico_mtu", "network.mtu", numberOf(keys.text("calico_mtu")));
   carried.takeProxyMode("kube_proxy_mode", keys.text("kube_proxy_mode"));
   const sans = "supplementary_addresses_in_ssl_keys";
-  carried.take(sans, "controlPlane.extraSans", keys.list(sans));
+  carried.takeItems(sans, "controlPlane.extraSans", keys.list(sans));
   for (const [program, key] of [
     ["apiserver", "apiServerArgs"],
     ["controller", "controllerManagerArgs"],
@@ -80,9 +80,18 @@ function readProxy(keys: Keys, carried: Carried): void {
   if (url === undefined) return;
   const from = https === undefined ? "http_proxy" : "https_proxy";
   if (http !== undefined && http !== url) carried.leave("http_proxy", "the proxy of https_proxy serves both");
-  carried.take(from, "proxy.url", withoutLogin(url, from, "proxy", carried));
+  carried.take(
+    from,
+    "proxy.url",
+    withoutLogin(url.includes("://") ? url : `http://${url}`, from, "proxy", carried),
+  );
   const direct = ["no_proxy", "additional_no_proxy"].flatMap((name) => commaList(keys.list(name).join(",")));
-  carried.take("no_proxy", "proxy.noProxy", direct);
+  // The cluster never takes a proxy to a host itself.
+  carried.takeItems(
+    "no_proxy",
+    "proxy.noProxy",
+    direct.filter((name) => !/^(localhost|127\..*|::1)$/.test(name)),
+  );
 }
 
 function readMirrors(keys: Keys, carried: Carried): void {

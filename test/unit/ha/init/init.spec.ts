@@ -1,0 +1,142 @@
+import { strict as assert } from "node:assert";
+import { execFileSync, spawnSync } from "node:child_process";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { mock } from "node:test";
+import { Command } from "commander";
+import { parse } from "yaml";
+import { normalizeHostKey } from "../../../../components/spec/validators/hostKey";
+import { parseCluster } from "../../../../components/spec/parse";
+import type { ClusterSpec } from "../../../../components/spec/types";
+import { addInit } from "../../../../ha/init/init";
+import { freePort, startSshd, type Sshd } from "../../../plugins/support/sshd";
+import { testFolder } from "../../support/folder";
+import { need, pend } from "../../support/programs";
+
+/** Runs each command of a server in namespaces of its own, where it has a name and an address like a host. */
+function asHost(i: number): string {
+  const setUp = `hostname N${i}; ip link add eth0 type bridge; ip address add 192.168.10.10${i}/24 dev eth0`;
+  return `ForceCommand unshare --uts --net sh -c '${setUp}; printf Welcome; eval "$SSH_ORIGINAL_COMMAND"'`;
+}
+
+describe("ha init", () => {
+  const folder = testFolder();
+  const servers: Sshd[] = [];
+  let first: Sshd;
+  before(async function () {
+    need(this, "sshd", "ssh-keygen", "ip", "unshare");
+    if (spawnSync("unshare", ["--uts", "--net", "ip", "link", "add", "eth0", "type", "bridge"]).status !== 0)
+      pend(this, "only root can make a network namespace");
+    first = await startSshd([asHost(1)]);
+    servers.push(first, await startSshd([asHost(2)]), await startSshd([asHost(3)]));
+    for (const server of servers) server.allow(readFileSync(join(first.folder, "user.pub"), "utf8"));
+  });
+  after(() => Promise.all(servers.map((server) => server.stop())));
+
+  const file = (): string => join(folder(), "Pulumi.office.yaml");
+  const targets = (): string[] => servers.map(({ port }) => `localhost:${port}`);
+  const logins = (): number => servers.reduce((sum, server) => sum + server.logins(), 0);
+  const knownLines = (): string[] => servers.map(({ port, hostKey }) => `[localhost]:${port} ${hostKey}`);
+  const knownHosts = (lines: readonly string[]): void =>
+    writeFileSync(join(folder(), "known"), `${lines.join("\n")}\n`);
+  const written = (): ClusterSpec =>
+    parseCluster(
+      (parse(readFileSync(file(), "utf8")) as { config: Record<string, unknown> }).config[
+        "ha-kubernetes:cluster"
+      ],
+    );
+  beforeEach(() => knownHosts([]));
+
+  let printed = "";
+  async function init(...args: string[]): Promise<void> {
+    const program = new Command().option("--config-file <file>").exitOverride();
+    addInit(program);
+    const { isTTY } = process.stdin;
+    process.stdin.isTTY = false;
+    printed = "";
+    const write = mock.method(process.stderr, "write", (text: string) => Boolean((printed += text)));
+    const login = ["--identity", join(first.folder, "user"), "--known-hosts", join(folder(), "known")];
+    try {
+      await program.parseAsync(
+        ["--config-file", file(), "init", "--vip", "192.168.10.100", ...login, ...args],
+        { from: "user" },
+      );
+    } finally {
+      write.mock.restore();
+      process.stdin.isTTY = isTTY;
+    }
+  }
+
+  /** Asserts that a run fails before any login, and writes nothing. */
+  async function refused(error: RegExp, ...args: string[]): Promise<void> {
+    const before = logins();
+    await assert.rejects(init(...args), error);
+    assert.equal(logins(), before);
+    assert(!existsSync(file()));
+  }
+
+  it("writes a compact cluster with the keys of a hashed known_hosts", async () => {
+    knownHosts(knownLines());
+    execFileSync("ssh-keygen", ["-H", "-f", join(folder(), "known")], { stdio: "ignore" });
+    await init(...targets());
+    const spec = written();
+    assert.deepEqual([spec.name, spec.profile, spec.network.cni], ["office", "compact", "kube-router"]);
+    assert.deepEqual(
+      spec.hosts.masters.map(({ name, address, ssh }) => [name, address, ssh.address, ssh.port, ssh.hostKey]),
+      servers.map(({ port, hostKey }, i) => [
+        `n${i + 1}`,
+        `192.168.10.10${i + 1}`,
+        "localhost",
+        port,
+        normalizeHostKey(hostKey),
+      ]),
+    );
+    assert.match(readFileSync(file(), "utf8"), /cpus: [1-9]\d*\n +memoryGiB: [1-9]/);
+    assert(printed.includes(`--secret ha-kubernetes:${spec.sshPrivateKeySecret}`));
+  });
+
+  it("shows the fingerprints of unknown keys, and logs in nowhere without consent", async () => {
+    knownHosts(knownLines().slice(1));
+    await refused(/--yes/, ...targets());
+    const [, fingerprint] = execFileSync("ssh-keygen", ["-lf", join(first.folder, "host.pub")], {
+      encoding: "utf8",
+    }).split(" ");
+    assert.deepEqual(printed.match(/SHA256:\S+/g), [fingerprint]);
+  });
+
+  it("lists a changed key, a revoked key and a dead host at once, even with --yes", async () => {
+    const [, second, third] = servers;
+    knownHosts([`[localhost]:${first.port} ${third?.hostKey}`, `@revoked * ${second?.hostKey}`]);
+    const all = /(?=.*reinstalled)(?=.*revoked)(?=.*no ssh connection)/s;
+    await refused(all, "--yes", ...targets(), `localhost:${await freePort()}`);
+  });
+
+  it("reads an inventory's hosts through a jump host, and adds those of the command line", async () => {
+    const inventory = join(folder(), "hosts.ini");
+    writeFileSync(
+      inventory,
+      `[kube_control_plane]\nOld ansible_host=localhost ansible_port=${first.port} ntp_enabled=true\n`,
+    );
+    await init("--yes", "--from", inventory, "--jump", `localhost:${first.port}`, ...targets().slice(1));
+    assert.deepEqual(
+      written().hosts.masters.map(({ name, ssh }) => [name, ssh.jump?.hostKey]),
+      ["old", "n2", "n3"].map((name) => [name, normalizeHostKey(first.hostKey)]),
+    );
+    assert.match(printed, /Not carried over.*ntp_enabled/s);
+  });
+
+  it("refuses a file that has a cluster before it contacts a host", async () => {
+    const text = "config:\n  ha-kubernetes:cluster: {name: old}\n";
+    writeFileSync(file(), text);
+    await assert.rejects(init("--yes", ...targets()), /describes a cluster already/);
+    assert.deepEqual([readFileSync(file(), "utf8"), printed], [text, ""]);
+  });
+
+  it("refuses a wrong command line", async () => {
+    await refused(/needs 3 hosts/, ...targets().slice(1));
+    await refused(/named twice/, ...targets(), ...targets());
+    await refused(/port "99999"/, ...targets(), "localhost:99999");
+    await refused(/--name "My Site"/, ...targets(), "--name", "My Site");
+    await refused(/no private key/, ...targets(), "--identity", join(first.folder, "user.pub"));
+  });
+});
