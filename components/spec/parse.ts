@@ -1,12 +1,13 @@
 import { acceptedParts, isGroup } from "./acceptedParts";
 import { artifactsRules, artifactSource } from "./artifactSource";
+import { asTyped } from "./asTyped";
 import { backupRule, backupSpec } from "./backup";
 import { changesSince } from "./changes";
 import { controlPlaneSpec, NODE_SETTINGS } from "./controlPlane";
 import { endpointRule } from "./endpoint";
 import { etcdSpec } from "./etcd";
 import { etcdBackupRules } from "./etcdBackup";
-import { hostRules, hostSpec } from "./hosts/hosts";
+import { hostRules, hostSpecs } from "./hosts/hosts";
 import { originsOf } from "./hosts/origins";
 import { kubeletRules, kubeletSpec } from "./kubelet";
 import { loadBalancerRule, preferredFirst } from "./loadBalancer";
@@ -19,7 +20,7 @@ import { proxyRule } from "./proxy";
 import { readRecord, type BuiltWith } from "./record/builtWith";
 import type { ClusterRecord } from "./record/record";
 import { registriesRule } from "./registries";
-import { applyRules, hostsOf, topologyOf, type Rule } from "./rules";
+import { applyRules, topologyOf, type Rule } from "./rules";
 import { samplesRules, samplesSpec } from "./samples";
 import { clusterSchema, servicesSchema, type ClusterConfig, type ServicesConfig } from "./schema";
 import { readConfig } from "./schemaErrors";
@@ -96,7 +97,10 @@ export function parseCluster(input: unknown, { builtWith, ownCas }: ParseOptions
 export function parseServices(input: unknown): ServicesSpec {
   const { config, errors: ofSchema } = readConfig(servicesSchema, input);
   // A rule ends where it asks for hosts, as they are missing here.
-  const withoutHosts = acceptedParts(clusterSchema, { ...(isGroup(input) ? input : {}), hosts: undefined });
+  const withoutHosts = acceptedParts(
+    clusterSchema,
+    asTyped(clusterSchema, { ...(isGroup(input) ? input : {}), hosts: undefined }),
+  );
   const ofRules = applyRules(SERVICE_RULES, withoutHosts, false);
   const errors = [...ofSchema, ...ofRules.errors];
   if (errors.length > 0) throw new ConfigError(errors, "services");
@@ -119,7 +123,8 @@ function complete(
   const { name, profile, architecture, endpoint, loadBalancer, ignorePreflightErrors, ssh } = config;
   const versions = versionsFor(config.kubernetesVersion);
   if (versions === undefined) return undefined;
-  const byRole = (role: Role) => hostsOf(config, role).map((host) => hostSpec(host, ssh));
+  const listed = config.hosts.flatMap((host) => hostSpecs(host, ssh));
+  const byRole = (role: Role) => listed.filter((host) => host.role === role && host.lost !== true);
   const [etcd, masters, before] = [byRole("etcd"), byRole("master"), record?.hosts ?? []];
   return {
     name,
@@ -151,7 +156,7 @@ function complete(
     living: record !== undefined,
     ...(record?.format !== undefined && { recordFormat: record.format }),
     origins: originsOf([etcd, masters], before),
-    lostHosts: config.hosts.filter(({ lost }) => lost === true).map((host) => hostSpec(host, ssh)),
+    lostHosts: listed.filter(({ lost }) => lost === true),
   };
 }
 
