@@ -1,4 +1,4 @@
-# The small profile with etcd on hosts of its own: 3 masters, 3 etcd members, 3 workers, 2 load balancers.
+# The small profile with etcd on hosts of its own: 3 control plane nodes, 3 etcd members, 3 workers, 2 load balancers.
 # Every key is documented in docs/config.md. The host keys are well-formed examples that no host has
 # (made from a hash, so that nobody holds their private halves): put your hosts' own there.
 config:
@@ -11,7 +11,7 @@ config:
       address: 192.168.10.100
       dnsName: k8s-api.example.com
     hosts:
-      # Load balancers: HAProxy and Keepalived hold the API's address, 192.168.10.100.
+      # Load balancers: HAProxy and Keepalived hold the VIP, 192.168.10.100.
       - name: lb-1
         address: 192.168.10.11
         role: loadbalancer
@@ -22,7 +22,7 @@ config:
         role: loadbalancer
         ssh:
           hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAjeNlfLOKailnZbYk6nYVtmh2RZr1iIZ6XUdpPFV7o/
-      # Masters
+      # Control plane nodes
       - name: master-1
         address: 192.168.10.101
         role: control-plane

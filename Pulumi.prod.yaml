@@ -1,4 +1,4 @@
-# The large profile: 3 masters, 5 etcd members, 50 workers and 2 load balancers in three racks, one rack per zone.
+# The large profile: 3 control plane nodes, 5 etcd members, 50 workers and 2 load balancers in three racks, one rack per zone.
 # Any rack may be lost: the etcd members are 2, 2 and 1.
 # Every key is documented in docs/config.md. The host keys are well-formed examples that no host has
 # (made from a hash, so that nobody holds their private halves): put your hosts' own there.
@@ -70,7 +70,7 @@ config:
         zone: zone-b
         ssh:
           hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIB5ojf7DXrLlStNUqVvPXpcM9U2MM+YOyeogGHm7oYRT
-      # Masters
+      # Control plane nodes
       - name: master-1
         address: 192.168.10.101
         role: control-plane

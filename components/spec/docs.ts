@@ -102,7 +102,7 @@ export function configDocument(): string {
 The config is one object in the stack's file, \`ha-kubernetes:cluster\`. It holds no secrets, only the names of [secret config keys](secrets.md).
 Unknown keys, invalid values and conflicting settings are all reported at once, before any host is touched.
 Examples: [dev](../Pulumi.dev.yaml), [prod](../Pulumi.prod.yaml), [medium](../examples/stacks/Pulumi.medium.yaml),
-[small-stacked](../examples/stacks/Pulumi.small-stacked.yaml).
+[small-stacked](../examples/stacks/Pulumi.small-stacked.yaml), [compact](../examples/stacks/Pulumi.compact.yaml).
 
 This page is generated from the schema (components/spec/docs.ts) and checked by the unit tests.
 

@@ -1,4 +1,4 @@
-# The smallest cluster: etcd on the 3 masters, 3 workers, 2 load balancers, and the light pod network.
+# Stacked etcd: 3 control plane nodes, 3 workers, 2 load balancers, and the light pod network.
 # Every key is documented in docs/config.md. The host keys are well-formed examples that no host has
 # (made from a hash, so that nobody holds their private halves): put your hosts' own there.
 config:
@@ -24,7 +24,7 @@ config:
         role: loadbalancer
         ssh:
           hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIKxHdmiH3eRig+0HwLP/3Jgx2W5t0VZuIyl3NuzzqmZT
-      # Masters, which hold etcd as well
+      # Control plane nodes, which hold etcd as well
       - name: master-1
         address: 192.168.10.101
         role: control-plane

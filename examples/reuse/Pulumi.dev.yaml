@@ -9,7 +9,7 @@ config:
       address: 192.168.10.100
       dnsName: k8s-api.example.com
     hosts:
-      # Load balancers: HAProxy and Keepalived hold the API's address, 192.168.10.100.
+      # Load balancers: HAProxy and Keepalived hold the VIP, 192.168.10.100.
       - name: lb-1
         address: 192.168.10.11
         role: loadbalancer
@@ -20,7 +20,7 @@ config:
         role: loadbalancer
         ssh:
           hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAjeNlfLOKailnZbYk6nYVtmh2RZr1iIZ6XUdpPFV7o/
-      # Masters
+      # Control plane nodes
       - name: master-1
         address: 192.168.10.101
         role: control-plane

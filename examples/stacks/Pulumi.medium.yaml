@@ -1,4 +1,4 @@
-# The medium profile with etcd on the masters: 3 masters, 12 workers, 2 load balancers, hosts reached through a jump host
+# The medium profile with etcd on the control plane nodes: 3 control plane nodes, 12 workers, 2 load balancers, hosts reached through a jump host
 # and binaries from a mirror.
 # Every key is documented in docs/config.md. The host keys are well-formed examples that no host has
 # (made from a hash, so that nobody holds their private halves): put your hosts' own there.
@@ -36,7 +36,7 @@ config:
         role: loadbalancer
         ssh:
           hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFutnbngr2ZJhVVFE7y/7c5CDrO2GG6dKwXznSZT+7Ot
-      # Masters, which hold etcd as well
+      # Control plane nodes, which hold etcd as well
       - name: master-1
         address: 192.168.10.101
         role: control-plane

@@ -27,7 +27,7 @@ export function readIni(text: string, file: string, inventory: Inventory): void 
     } else if (kind === "vars") {
       const [, name, value = ""] = /^([^=\s]+)\s*=\s*(.*)$/.exec(line) ?? [];
       if (name === undefined) throw invalid(`a line of [${group}:vars] must be NAME=VALUE`);
-      inventory.group(group).variables[name] = literal(value);
+      inventory.group(group).variables[name] = literal(/^["'[{]/.test(value) ? value : value.replace(/\s+[#;].*/, ""));
     } else {
       const [name, ...pairs] = words(line) ?? [];
       if (name === undefined) throw invalid("a quote is not closed");
@@ -60,7 +60,7 @@ function words(line: string): string[] | undefined {
 
 /** Ansible reads a value as a Python literal if it is one. Python's texts, lists and dictionaries are YAML too. */
 function literal(text: string): unknown {
-  if (!/^(["'[]|\{(?![{%])|\d+\s+#)/.test(text)) return text;
+  if (!/^(["'[]|\{(?![{%]))/.test(text)) return text;
   try {
     return parseYaml(text, "")[0];
   } catch {

@@ -12,6 +12,7 @@ const STACKS = [
   ["Pulumi.prod.yaml", "prod", "large", "external", [2, 3, 5, 50]],
   ["examples/stacks/Pulumi.medium.yaml", "medium", "medium", "stacked", [2, 3, 0, 12]],
   ["examples/stacks/Pulumi.small-stacked.yaml", "small-stacked", "small", "stacked", [2, 3, 0, 3]],
+  ["examples/stacks/Pulumi.compact.yaml", "compact", "compact", "stacked", [3, 3, 0, 0]],
 ] as const;
 
 const ROOT = join(__dirname, "..", "..", "..");
@@ -54,7 +55,7 @@ for (const [file, name, profile, topology, counts] of STACKS) {
 
     it("keeps little of the logs on volumes where a bucket has them", () => {
       const { volumeGiB, s3 } = read(file).logs;
-      equal(volumeGiB, { small: 20, medium: 80, large: s3 === undefined ? 700 : 50 }[profile]);
+      equal(volumeGiB, { compact: 20, small: 20, medium: 80, large: s3 === undefined ? 700 : 50 }[profile]);
     });
 
     it("uses the example addresses", () => {

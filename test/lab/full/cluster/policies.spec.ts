@@ -15,6 +15,7 @@ const POLICY_PACK = join(lab.root, "lab", "policyPack.sh");
 const STACKS = {
   "Pulumi.dev.yaml": 90,
   "Pulumi.prod.yaml": 290,
+  "examples/stacks/Pulumi.compact.yaml": 50,
   "examples/stacks/Pulumi.medium.yaml": 100,
   "examples/stacks/Pulumi.small-stacked.yaml": 70,
 };
