@@ -26,7 +26,7 @@ export interface ControlPlaneArgs {
   privateKey?: pulumi.Input<string>;
   /**
    * Keys that encrypt a running cluster's Secrets in etcd, each 32 bytes in base64, the one for new Secrets first; one is made by default.
-   * Add a new key at the end, and move it to the front with the next `up`: masters take the list one after the other.
+   * Add a new key at the end, and move it to the front with the next `up`: control plane nodes take the list one after the other.
    */
   encryptionKeys?: pulumi.Input<readonly string[]>;
   /** Values of the secret config keys that `etcd.backup` names, by key. */

@@ -1,5 +1,5 @@
 import { MASTER } from "../../components/spec/hosts/capacity";
-import { PROFILES, type Topology } from "../../components/spec/profiles";
+import { PROFILES, type ProfileName, type Topology } from "../../components/spec/profiles";
 import type { RoleName } from "./site";
 
 /** The fewest hosts of a cluster: one for each etcd member. */
@@ -15,7 +15,7 @@ export interface Candidate {
 
 /** Roles that a profile accepts. */
 export interface Proposal {
-  readonly profile: string;
+  readonly profile: ProfileName;
   readonly topology: Topology;
   /** In the order of the hosts. */
   readonly roles: readonly (readonly RoleName[])[];
@@ -72,7 +72,7 @@ export function proposeRoles(hosts: readonly Candidate[], balancers: boolean): P
     ...(etcd.includes(host) ? (["etcd"] as const) : []),
     ...(balancers && masters.slice(0, FEWEST_HOSTS).includes(host) ? (["loadbalancer"] as const) : []),
   ]);
-  const profile = (): string => {
+  const profile = (): ProfileName => {
     if (masterCount > FEWEST_HOSTS || workers.length > medium.workers.max) return "large";
     if (etcd.length > small.etcdMembers.max || workers.length > small.workers.max) return "medium";
     return others.length < small.workers.min ? "compact" : "small";

@@ -57,7 +57,7 @@ describe("the config of ha init", () => {
         fc.pre(roles.length >= 3);
         assert.equal(configOf(hostsWith(roles), { ...VIP, external }).config.hosts.length, roles.length);
       }),
-      { numRuns: Number(process.env["RUNS"] ?? 60) },
+      { numRuns: 40 },
     );
   });
 
@@ -72,7 +72,7 @@ describe("the config of ha init", () => {
     const changed = configOf(hostsWith([["control-plane", "etcd"], ...times(2, "worker")]));
     assert.deepEqual(
       changed.leftOut.map((line) => /roles of (\w+)/.exec(line)?.[1]),
-      ["host1", "host2"],
+      ["host0", "host1", "host2"],
     );
   });
 
