@@ -41,6 +41,6 @@ export function parseYaml(text: string, file: string): unknown[] {
       throw new Error(`${file}:${lineCounter.linePos(error.pos[0]).line}: invalid YAML (${kind})`);
     }
     // One anchor for the login of 500 hosts is ordinary; the library's default ends at 100.
-    return document.toJS({ maxAliasCount: 10_000 });
+    return document.toJS({ maxAliasCount: 10_000 }) as unknown;
   });
 }

@@ -27,7 +27,9 @@ export function readIni(text: string, file: string, inventory: Inventory): void 
     } else if (kind === "vars") {
       const [, name, value = ""] = /^([^=\s]+)\s*=\s*(.*)$/.exec(line) ?? [];
       if (name === undefined) throw invalid(`a line of [${group}:vars] must be NAME=VALUE`);
-      inventory.group(group).variables[name] = literal(/^["'[{]/.test(value) ? value : value.replace(/\s+[#;].*/, ""));
+      inventory.group(group).variables[name] = literal(
+        /^["'[{]/.test(value) ? value : value.replace(/\s+[#;].*/, ""),
+      );
     } else {
       const [name, ...pairs] = words(line) ?? [];
       if (name === undefined) throw invalid("a quote is not closed");
