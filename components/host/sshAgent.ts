@@ -63,7 +63,7 @@ class WholeAgent extends OpenSSHAgent {
     const request = [Buffer.of(AGENT.sign), field(key.getPublicSSH()), field(data), uint32(flags)];
     this.ask(Buffer.concat(request), AGENT.signature)
       .then((signature) => this.logIn(data, signature))
-      .catch((error: Error) => done?.(error));
+      .catch((error: unknown) => done?.(error as Error));
     return true;
   }
 

@@ -106,8 +106,8 @@ function asChoice(options: readonly (string | number)[], value: unknown): unknow
 
 /** Pulumi passes on a bare yes, no, on or off as text. */
 function asSwitch(value: unknown): boolean | undefined {
-  if (typeof value === "object") return undefined;
-  const word = String(value as string | number | boolean).trim();
+  if (typeof value === "boolean") return value;
+  const word = typeof value === "string" || typeof value === "number" ? String(value).trim() : "";
   if (/^(true|yes|y|on|enabled|1)$/i.test(word)) return true;
   return /^(false|no|n|off|disabled|0)$/i.test(word) ? false : undefined;
 }
