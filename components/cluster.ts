@@ -6,6 +6,7 @@ import { NetworkCheck } from "./checks/networkCheck";
 import type { HaClusterArgs } from "./clusterArgs";
 import { clusterHosts } from "./clusterHosts";
 import { clusterServices } from "./clusterServices";
+import { nodeLabelsMap } from "./controlplane/nodeLabels";
 import { Network } from "./network";
 import { planSummary } from "./planSummary";
 
@@ -25,7 +26,7 @@ export class HaCluster extends pulumi.ComponentResource {
   readonly backupRepositoryPassword: pulumi.Output<string> | undefined;
   /** Findings of the checks after the build, one per line; `parseFindings` reads them. */
   readonly findings: pulumi.Output<string>;
-  /** Provider for the cluster's API, for resources that are installed into the cluster. */
+  /** Provider for the cluster's API, for resources that are installed into the cluster. It works before any node is Ready. */
   readonly provider: kubernetes.Provider;
 
   constructor(name: string, args: HaClusterArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -49,10 +50,14 @@ export class HaCluster extends pulumi.ComponentResource {
       },
       { ...child, dependsOn: controlPlane.api },
     );
+    // `destroy` wipes the hosts, so it need not delete each object through the API before.
+    const inCluster = { ...child, provider: this.provider, deletedWith: this.provider };
+    const labels = nodeLabelsMap(name, cluster, inCluster);
     const network = new Network(
       `${name}-network`,
       { cluster, calicoChart },
-      { ...child, provider: this.provider },
+      // Only the objects for BGP are not retained on deletion.
+      cluster.network.bgp ? inCluster : { ...child, provider: this.provider },
     );
     // The oldest master of a new cluster is the first one, and the others may still be joining.
     const masters = cluster.living ? controlPlane.ready : controlPlane.api;
@@ -61,8 +66,6 @@ export class HaCluster extends pulumi.ComponentResource {
       { cluster, privateKey, after: [network, ...masters, ...workers.ready] },
       child,
     );
-    // `destroy` wipes the hosts, so it need not delete each object through the API before.
-    const inCluster = { ...child, provider: this.provider, deletedWith: this.provider };
     const scrapeTargets = [etcd, loadBalancers, network].flatMap((part) => part.scrapeTargets);
     const services = clusterServices(
       name,
@@ -73,7 +76,11 @@ export class HaCluster extends pulumi.ComponentResource {
     const hosts = cluster.living ? removal.ready : [...controlPlane.ready, ...workers.ready];
     const checks = new ClusterChecks(
       `${name}-checks`,
-      { cluster, privateKey, after: [network, ...networkCheck.ready, ...hosts, ...services.ready] },
+      {
+        cluster,
+        privateKey,
+        after: [network, ...labels, ...networkCheck.ready, ...hosts, ...services.ready],
+      },
       child,
     );
 

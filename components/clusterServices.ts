@@ -7,6 +7,7 @@ import { monitoringNamespace } from "./objects/namespace";
 import { objectOptions } from "./objects/objectOptions";
 import type { NamedSecrets } from "./objects/secrets";
 import { Samples } from "./samples";
+import { tolerationsOf } from "./spec/hosts/taints";
 import type { ScrapeTarget } from "./spec/scrapeTarget";
 import { anySample } from "./spec/services";
 import { databaseClass } from "./spec/storageClasses";
@@ -46,7 +47,14 @@ export function clusterServices(
   const { monitoring, logs, backup, samples } = cluster;
   const storage = new Storage(
     `${name}-storage`,
-    { storage: cluster.storage, secrets, cephChart, nfsChart, after },
+    {
+      storage: cluster.storage,
+      secrets,
+      cephChart,
+      nfsChart,
+      after,
+      tolerations: tolerationsOf(cluster.hosts.workers),
+    },
     opts,
   );
   const afterStorage = [...after, ...storage.ready];

@@ -40,7 +40,8 @@ export class NetworkCheck extends pulumi.ComponentResource {
       ...networkParameters(cluster),
       settings: fingerprint([cluster.network, cluster.versions]),
       // Three times the longest pause of a good start: kube-router waits 40 s for routes to dead nodes, calico-node is probed every 30 s.
-      stall: "120",
+      // The operator's own network may begin later, after a chart's download or other resources of the program.
+      stall: cluster.network.cni === "none" ? "300" : "120",
       // Calico's images are pulled one after the other, some hundred MB on every node.
       deadline: "1800",
     };

@@ -1,4 +1,6 @@
+import { fingerprint } from "../objects/fingerprint";
 import { etcdHosts } from "../spec/hosts/etcdHosts";
+import { hasLabels, keepsPodsOff } from "../spec/hosts/taints";
 import { pageSamples } from "../spec/services";
 import type { ClusterSpec, Cni } from "../spec/types";
 import {
@@ -54,6 +56,21 @@ export function checkParameters(cluster: ClusterSpec): Record<string, string> {
     namespaces: namespaces(cluster).join(","),
     network: NETWORK_SETS[cluster.network.cni],
     metrics: cluster.monitoring.metricsServer ? "yes" : "no",
+    ...(cluster.network.cni === "none" && { policies: "optional" }),
+    ...labelParameters(cluster),
+  };
+}
+
+/** None for a cluster without labels and taints. */
+function labelParameters({ hosts: { masters, workers } }: ClusterSpec): Record<string, string> {
+  const labelled = [...masters, ...workers].filter(hasLabels);
+  if (labelled.length === 0) return {};
+  return {
+    labels: fingerprint(labelled.map(({ name, labels, taints }) => [name, labels, taints])),
+    tainted: labelled
+      .filter(keepsPodsOff)
+      .map(({ name }) => name)
+      .join(","),
   };
 }
 

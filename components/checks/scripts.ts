@@ -9,7 +9,7 @@ const pathOf = (file: string) => join(__dirname, "scripts", file);
 /** Shell files of the checks in their order; they have phase `check` and need {@link CHECK_VARIABLES}. */
 export const CHECK_SCRIPTS: readonly string[] = [
   QUORUM_SCRIPT,
-  ...["cluster.sh", "hosts.sh", "workload.sh", "network.sh", "checks.sh"].map(pathOf),
+  ...["cluster.sh", "labels.sh", "hosts.sh", "workload.sh", "network.sh", "checks.sh"].map(pathOf),
 ];
 
 /**

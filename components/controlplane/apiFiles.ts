@@ -1,5 +1,7 @@
 import { createHash } from "node:crypto";
 import { stringify } from "yaml";
+import type { OidcSpec } from "../spec/oidc";
+import type { ClusterSpec } from "../spec/types";
 import { TRUSTED_NAMESPACES } from "../spec/wellKnown";
 
 /**
@@ -13,6 +15,43 @@ export const AUTHENTICATION = stringify({
   kind: "AuthenticationConfiguration",
   anonymous: { enabled: true, conditions: ["/livez", "/readyz", "/healthz"].map((path) => ({ path })) },
 });
+
+/**
+ * {@link AUTHENTICATION}, and the cluster's OIDC issuer if it has one.
+ *
+ * @see https://kubernetes.io/docs/reference/access-authn-authz/authentication/#using-authentication-configuration
+ */
+export function authenticationConfig({ controlPlane: { oidc }, trustedCas = [] }: ClusterSpec): string {
+  if (!oidc) return AUTHENTICATION;
+  // The API server has the host's CAs, public and private ones; `certificateAuthority` would take the public ones from it. It reads them
+  // only once, so another sum has to restart it.
+  const cas = `# trustedCas: ${createHash("sha256").update(trustedCas.join("")).digest("hex")}\n`;
+  // It reads YAML 1.1, in which a bare `no` or `on` is a boolean.
+  return AUTHENTICATION + cas + stringify({ jwt: [jwtAuthenticator(oidc)] }, { version: "1.1" });
+}
+
+function jwtAuthenticator(oidc: OidcSpec): object {
+  const { issuerUrl, clientId, usernameClaim, usernamePrefix, groupsClaim, groupsPrefix } = oidc;
+  return {
+    issuer: { url: issuerUrl, audiences: [clientId] },
+    claimValidationRules: Object.entries(oidc.requiredClaims ?? {}).map(([claim, requiredValue]) => ({
+      claim,
+      requiredValue,
+    })),
+    claimMappings: {
+      username: { claim: usernameClaim, prefix: usernamePrefix },
+      ...(groupsClaim !== undefined && { groups: { claim: groupsClaim, prefix: groupsPrefix } }),
+    },
+    // Without a prefix, whoever may name users or groups at the issuer could be a node or an administrator.
+    userValidationRules: [
+      {
+        expression:
+          "!user.username.startsWith('system:') && user.groups.all(group, !group.startsWith('system:') && !group.startsWith('kubeadm:'))",
+        message: "names that begin with system: or kubeadm: are reserved",
+      },
+    ],
+  };
+}
 
 /**
  * Pod Security for namespaces without labels of their own: enforces the level `baseline`, and warns of pods that break `restricted`.

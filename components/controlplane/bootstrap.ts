@@ -174,6 +174,13 @@ export const LEAVE_UNIT = watcherUnit(
   "on-failure",
 );
 
+/** systemd's unit that keeps the labels and taints of the config on the nodes. */
+export const NODE_LABELS_UNIT = watcherUnit(
+  "Keeps the labels and taints of this cluster's nodes",
+  "/usr/local/sbin/ha-kubernetes-node-labels",
+  "always",
+);
+
 /** systemd's unit of a program that watches the API. */
 function watcherUnit(description: string, program: string, restart: "always" | "on-failure"): string {
   return `[Unit]

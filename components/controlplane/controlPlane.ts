@@ -4,14 +4,16 @@ import * as random from "@pulumi/random";
 import { BACKUP_SCRIPT, backupFiles, backupParameters, backupSecrets, backupVariables } from "../etcd/backup";
 import { etcdEndpoints, IDENTITY_SCRIPT, MEMBER_SCRIPTS, STACKED_ETCDCTL_ENV } from "../etcd/config";
 import { firewallFiles, HostGroup, scriptOfRole, shellFile, type RemoteHost } from "../host";
+import { configuredLabels, taintParameters } from "../node/configuredLabels";
 import { nodeFiles } from "../node/files";
 import { nodeLabels } from "../node/labels";
 import { NODE_SCRIPTS } from "../node/scripts";
 import type { NamedSecrets } from "../objects/secrets";
 import type { Pki } from "../pki/pki";
 import type { ClusterSpec, HostSpec } from "../spec/types";
-import { ADMISSION, AUDIT_POLICY, AUTHENTICATION, encryptionConfig } from "./apiFiles";
-import { APPROVER_UNIT, BOOTSTRAP_OBJECTS, COREDNS_PATCH, LEAVE_UNIT } from "./bootstrap";
+import { ADMISSION, AUDIT_POLICY, authenticationConfig, encryptionConfig } from "./apiFiles";
+import { APPROVER_UNIT, BOOTSTRAP_OBJECTS, COREDNS_PATCH, LEAVE_UNIT, NODE_LABELS_UNIT } from "./bootstrap";
+import { flagLines } from "./flags";
 import { initConfig, masterJoinConfig } from "./kubeadm";
 import { ETCD_METRICS_PORT } from "../spec/wellKnown";
 
@@ -56,6 +58,7 @@ export class ControlPlane extends HostGroup {
     const { masters } = cluster.hosts;
     // Changes when Pulumi renews its certificates, so that masters then renew those of kubeadm. Both topologies have this certificate.
     const certificates = { certificates_until: pki.apiserverEtcdClient.validUntil };
+    const labelled = configuredLabels(cluster) && { labelled: "true" };
     const { applied, remotes } = this.rollOut(name, {
       hosts: masters,
       lost: cluster.lostHosts.filter(({ role }) => role === "master"),
@@ -69,6 +72,8 @@ export class ControlPlane extends HostGroup {
       apply: (host) => ({
         parameters: {
           labels: nodeLabels(host),
+          ...taintParameters(host),
+          ...labelled,
           ...originParameters(cluster, host),
           ...certificates,
           ...backupParameters(cluster, host),
@@ -108,7 +113,7 @@ function masterScript(name: string, cluster: ClusterSpec, parent: pulumi.Resourc
         "kubeadm-init.yaml": initConfig(cluster),
         "kubeadm-join.yaml": masterJoinConfig(cluster),
         "audit-policy.yaml": AUDIT_POLICY,
-        "authentication.yaml": AUTHENTICATION,
+        "authentication.yaml": authenticationConfig(cluster),
         "admission.yaml": ADMISSION,
         "bootstrap.yaml": BOOTSTRAP_OBJECTS,
         "coredns.yaml": COREDNS_PATCH,
@@ -117,6 +122,9 @@ function masterScript(name: string, cluster: ClusterSpec, parent: pulumi.Resourc
         "approver.sh": shellFile(join(scripts, "approver.sh")),
         "leave.service": LEAVE_UNIT,
         "leave.sh": shellFile(join(scripts, "leave.sh")),
+        "node-labels.service": NODE_LABELS_UNIT,
+        "node-labels.sh": shellFile(join(scripts, "node-labels.sh")),
+        flags: flagLines(cluster.controlPlane),
       },
       shell: [
         ...NODE_SCRIPTS,
@@ -131,6 +139,8 @@ function masterScript(name: string, cluster: ClusterSpec, parent: pulumi.Resourc
         join(scripts, "drain.sh"),
         join(scripts, "reboot.sh"),
         join(scripts, "removed-nodes.sh"),
+        join(scripts, "labels-service.sh"),
+        join(scripts, "flags.sh"),
         join(scripts, "kubeadm.sh"),
         join(scripts, "master.sh"),
       ],

@@ -3,6 +3,7 @@ import { etcdEndpoints } from "../etcd/config";
 import { ETCD_IMAGE_REPOSITORY } from "../spec/artifacts";
 import type { ClusterSpec } from "../spec/types";
 import { API_SERVER_PORT, ETCD_METRICS_PORT } from "../spec/wellKnown";
+import { apiServerFlags } from "./flags";
 
 const PKI = "/etc/kubernetes/pki";
 
@@ -111,7 +112,7 @@ function clusterConfig(cluster: ClusterSpec) {
     etcd: etcd(cluster),
     apiServer: {
       certSANs: [endpoint.address, endpoint.dnsName, ...controlPlane.extraSans, "127.0.0.1", "localhost"],
-      extraArgs: argumentList(apiServerArguments(cluster)),
+      extraArgs: argumentList({ ...apiServerArguments(cluster), ...apiServerFlags(controlPlane) }),
       extraVolumes: [
         { name: "ha", hostPath: API_FILES, mountPath: API_FILES, readOnly: true, pathType: "Directory" },
         {
@@ -130,6 +131,7 @@ function clusterConfig(cluster: ClusterSpec) {
         profiling: "false",
         "node-cidr-mask-size": String(network.nodeCidrMaskSize),
         "node-monitor-grace-period": `${controlPlane.nodeMonitorGraceSeconds}s`,
+        ...controlPlane.controllerManagerArgs,
       }),
     },
     scheduler: {
@@ -138,6 +140,7 @@ function clusterConfig(cluster: ClusterSpec) {
         ...COMPONENT_CERTIFICATE,
         "bind-address": "0.0.0.0",
         profiling: "false",
+        ...controlPlane.schedulerArgs,
       }),
       extraVolumes: [{ name: "pki", hostPath: PKI, mountPath: PKI, readOnly: true, pathType: "Directory" }],
     },
@@ -250,6 +253,9 @@ function kubeletConfig(cluster: ClusterSpec) {
     podPidsLimit: 4096,
     serializeImagePulls: false,
     maxParallelImagePulls: 4,
+    ...cluster.kubelet,
+    // Otherwise the kubelet would not evict at all for the signals that the config leaves out.
+    ...(cluster.kubelet?.evictionHard && { mergeDefaultEvictionSettings: true }),
   };
 }
 
@@ -274,5 +280,8 @@ function argumentList(args: Record<string, string>) {
 }
 
 function documents(...all: object[]): string {
-  return all.map((document) => stringify(document)).join("---\n");
+  // kubeadm reads YAML 1.1, in which a bare `no` or `on` is a boolean.
+  return all
+    .map((document) => stringify(document, { version: "1.1", aliasDuplicateObjects: false }))
+    .join("---\n");
 }

@@ -1,7 +1,9 @@
+import * as kubernetes from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { chartOf, helmRelease, usableChart, type ChartFile } from "../charts";
 import { privilegedNamespace } from "../objects/namespace";
 import type { ClusterSpec } from "../spec/types";
+import { calicoBgpObjects } from "./bgp";
 import { calicoValues } from "./calicoValues";
 
 /** Namespace of the operator, which upstream's chart expects. The operator installs Calico itself into calico-system. */
@@ -26,9 +28,13 @@ export function calico(
     opts,
   );
   // The release is done before the network works: `ClusterChecks` tests the network at the end.
-  helmRelease(
+  const release = helmRelease(
     `${name}-calico`,
     { name: "calico", chart: file, namespace: NAMESPACE, values: calicoValues(cluster) },
     { ...opts, dependsOn: [namespace] },
   );
+  // Unlike the network itself, a peer that leaves the config is deleted.
+  const peering = { ...opts, dependsOn: [release], retainOnDelete: false };
+  for (const object of calicoBgpObjects(cluster.network))
+    new kubernetes.apiextensions.CustomResource(`${name}-bgp-${object.metadata.name}`, object, peering);
 }

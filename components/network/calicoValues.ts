@@ -1,5 +1,6 @@
 import type { ClusterSpec, ProfileName } from "../spec/types";
 import { maxUnavailableNodes } from "./maxUnavailable";
+import { podMtu } from "./mtu";
 
 type Spec = Pick<ClusterSpec, "network" | "profile" | "endpoint">;
 
@@ -27,8 +28,9 @@ export function calicoValues({ network, profile, endpoint }: Spec) {
     installation: {
       enabled: true,
       calicoNetwork: {
-        // BGP distributes the routes to pods, without tunnels and with IP-in-IP. VXLAN needs no BGP.
-        bgp: network.encapsulation.startsWith("VXLAN") ? "Disabled" : "Enabled",
+        // BGP distributes the routes to pods, without tunnels and with IP-in-IP. VXLAN needs it only for the operator's routers.
+        bgp: network.encapsulation.startsWith("VXLAN") && !network.bgp ? "Disabled" : "Enabled",
+        ...(network.mtu !== undefined && { mtu: podMtu(network) }),
         // Calico must use the same packet filter as kube-proxy.
         linuxDataplane: network.proxyMode === "nftables" ? "Nftables" : "Iptables",
         ipPools: [

@@ -8,7 +8,9 @@ import { daemonSet } from "../objects/daemonSet";
 import { fingerprint } from "../objects/fingerprint";
 import { LIVENESS, READINESS } from "../objects/pods";
 import type { ClusterSpec } from "../spec/types";
+import { kubeRouterBgpArgs } from "./bgp";
 import { maxUnavailableNodes } from "./maxUnavailable";
+import { podMtu } from "./mtu";
 
 type Spec = Pick<ClusterSpec, "endpoint" | "network" | "profile" | "versions">;
 
@@ -37,7 +39,7 @@ export function kubeRouter(name: string, cluster: Spec, opts: pulumi.CustomResou
   const metadata = { name: "kube-router", namespace: NAMESPACE, labels: LABELS };
   const resource = `${name}-kube-router`;
   const account = clusterAccount(resource, metadata, RULES, opts);
-  const data = kubeRouterFiles();
+  const data = kubeRouterFiles(podMtu(cluster.network));
   const files = new kubernetes.core.v1.ConfigMap(resource, { metadata, data }, opts);
   daemonSet(
     resource,
@@ -76,6 +78,9 @@ export function kubeRouterArgs({ network }: Pick<ClusterSpec, "network">): strin
     // NetworkPolicies allow traffic to these addresses; they are enforced at the pods behind the Service.
     `--service-cluster-ip-range=${network.serviceCidr}`,
     `--metrics-port=${KUBE_ROUTER_METRICS_PORT}`,
+    // Otherwise it would overwrite the MTU in the CNI configuration.
+    ...(network.mtu === undefined ? [] : ["--auto-mtu=false"]),
+    ...kubeRouterBgpArgs(network),
   ];
 }
 
@@ -98,7 +103,7 @@ function overlayArgs(encapsulation: ClusterSpec["network"]["encapsulation"]): st
 }
 
 /** Files of the pods: the start script, and the CNI configuration to which kube-router adds the node's pod network. */
-export function kubeRouterFiles(): Record<string, string> {
+export function kubeRouterFiles(mtu?: number): Record<string, string> {
   const conflist = {
     cniVersion: "1.0.0",
     name: "kube-router",
@@ -112,6 +117,7 @@ export function kubeRouterFiles(): Record<string, string> {
         forceAddress: true,
         // Lets a pod reach itself through its own Service.
         hairpinMode: true,
+        mtu,
         ipam: { type: "host-local" },
       },
       { type: "portmap", capabilities: { portMappings: true } },

@@ -6,7 +6,9 @@ export const NODE_SCRIPTS = [
   "containerd.sh",
   "kubelet.sh",
   "lease.sh",
+  "kubeadm-run.sh",
   "node.sh",
   "ready.sh",
+  "data-directories.sh",
   "wipe.sh",
 ].map((file) => join(__dirname, "scripts", file));

@@ -169,7 +169,7 @@ export const SETTINGS: readonly Setting[] = [
   setting(HOST_LISTS.loadbalancer, "by up", "a new one is ready before another one [leaves](hosts.md)"),
   setting("hosts[].name, address, role", "never", "[replace the host](hosts.md), or restore its name"),
   setting("hosts[].rack, zone", "on new hosts", "a node keeps those that it joined with"),
-  setting("hosts[].labels, taints", "by up", "no service restarts for them"),
+  setting("hosts[].labels, taints", "by up", "no kubelet restarts for them"),
   ...CA_NAMES.map((ca) =>
     setting(caPath(ca), "never", "`up` can't rotate a CA yet", [ca, (c) => c.caFingerprints[caPath(ca)]]),
   ),

@@ -17,12 +17,13 @@ export interface CephArgs {
   /** Chart of the driver on this machine. */
   readonly chart: ChartFile | undefined;
   readonly after: pulumi.Resource[];
+  readonly tolerations: readonly object[];
 }
 
 /** Installs the CSI driver for Ceph's block devices by upstream's chart, and the Secret with its key. */
 export function ceph(
   name: string,
-  { ceph: spec, secrets, chart, after }: CephArgs,
+  { ceph: spec, secrets, chart, after, tolerations }: CephArgs,
   opts: pulumi.CustomResourceOptions,
 ): pulumi.Resource[] {
   const key = namedSecret(secrets, spec.keySecret, "storage.ceph.keySecret");
@@ -34,7 +35,7 @@ export function ceph(
     dependsOn: [namespace],
   });
   if (file === undefined) return [secret];
-  const values = cephCsiValues(spec);
+  const values = cephCsiValues(spec, tolerations);
   const release = helmRelease(
     resource,
     { name: "ceph-csi-rbd", chart: file, namespace: CEPH_NAMESPACE, values },

@@ -8,11 +8,14 @@ const REPLICAS = 2;
  *
  * @see https://github.com/ceph/ceph-csi/blob/v3.17.1/charts/ceph-csi-rbd/README.md
  */
-export function cephCsiValues({ clusterId, monitors }: CephSpec) {
+export function cephCsiValues({ clusterId, monitors }: CephSpec, tolerations: readonly object[] = []) {
   return {
     csiConfig: [{ clusterID: clusterId, monitors }],
     // Off: the metrics would take port 8080 on every worker, and Prometheus doesn't scrape them.
-    nodeplugin: { httpMetrics: { enabled: false, service: { enabled: false } } },
+    nodeplugin: {
+      httpMetrics: { enabled: false, service: { enabled: false } },
+      ...(tolerations.length > 0 && { tolerations }),
+    },
     // High priority: pods with new volumes can't start before the provisioner has made these.
     provisioner: { replicaCount: REPLICAS, priorityClassName: "system-cluster-critical" },
     // We make both ourselves: Helm would store the key among the chart's values.

@@ -27,7 +27,7 @@ const LABELS = { "app.kubernetes.io/name": NAME };
 export function localPath(
   name: string,
   folder: string,
-  after: pulumi.Resource[],
+  { after, tolerations }: { after: pulumi.Resource[]; tolerations: readonly object[] },
   opts: pulumi.CustomResourceOptions,
 ): pulumi.Resource[] {
   const { core, rbac, apps } = kubernetes;
@@ -52,7 +52,11 @@ export function localPath(
     },
     { ...opts, dependsOn: [role] },
   );
-  const files = new core.v1.ConfigMap(resource, { metadata, data: localPathFiles(folder) }, inNamespace);
+  const files = new core.v1.ConfigMap(
+    resource,
+    { metadata, data: localPathFiles(folder, tolerations) },
+    inNamespace,
+  );
   const deployment = new apps.v1.Deployment(
     resource,
     {
@@ -77,13 +81,16 @@ export function localPath(
 }
 
 /** Files of the provisioner: the folder of the volumes, and the helper pod that makes and removes their subfolders. */
-export function localPathFiles(folder: string): Record<string, string> {
+export function localPathFiles(folder: string, tolerations: readonly object[] = []): Record<string, string> {
   const script = (file: string) => shellFile(join(__dirname, "scripts", file));
   return {
     "config.json": `${JSON.stringify({ nodePathMap: [{ node: "DEFAULT_PATH_FOR_NON_LISTED_NODES", paths: [folder] }] })}\n`,
     setup: script("setup.sh"),
     teardown: script("teardown.sh"),
-    "helperPod.yaml": stringify(HELPER_POD),
+    "helperPod.yaml": stringify({
+      ...HELPER_POD,
+      spec: { ...HELPER_POD.spec, tolerations: [...HELPER_POD.spec.tolerations, ...tolerations] },
+    }),
   };
 }
 

@@ -19,6 +19,8 @@ export interface StorageArgs {
   cephChart?: ChartFile;
   /** Chart of the NFS CSI driver on this machine; default: the file that `ha charts` downloads. */
   nfsChart?: ChartFile;
+  /** Taints of workers that the pods which serve a node's volumes tolerate; none by default. */
+  tolerations?: readonly { key: string; operator: "Exists" }[];
   /** Resources to wait for: nodes on which the provisioners can run. */
   after?: pulumi.Resource[];
 }
@@ -30,11 +32,15 @@ export class Storage extends pulumi.ComponentResource {
 
   constructor(name: string, args: StorageArgs, opts?: pulumi.ComponentResourceOptions) {
     super("ha-kubernetes:index:Storage", name, {}, opts);
-    const { storage, secrets, cephChart, nfsChart, after = [] } = args;
+    const { storage, secrets, cephChart, nfsChart, after = [], tolerations = [] } = args;
     const child = objectOptions(this, opts);
     this.ready = [
-      ...(storage.ceph ? ceph(name, { ceph: storage.ceph, secrets, chart: cephChart, after }, child) : []),
-      ...(storage.localPath.enabled ? localPath(name, storage.localPath.folder, after, child) : []),
+      ...(storage.ceph
+        ? ceph(name, { ceph: storage.ceph, secrets, chart: cephChart, after, tolerations }, child)
+        : []),
+      ...(storage.localPath.enabled
+        ? localPath(name, storage.localPath.folder, { after, tolerations }, child)
+        : []),
       ...(storage.nfs ? nfs(name, nfsChart, after, child) : []),
       ...makeClasses(name, storage, child),
     ];

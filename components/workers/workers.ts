@@ -2,6 +2,7 @@ import { join } from "node:path";
 import type * as pulumi from "@pulumi/pulumi";
 import { HostGroup, scriptOfRole } from "../host";
 import { workerJoinConfig, workerTokenConfig } from "../controlplane/kubeadm";
+import { taintParameters } from "../node/configuredLabels";
 import { nodeFiles } from "../node/files";
 import { nodeLabels } from "../node/labels";
 import { NODE_SCRIPTS } from "../node/scripts";
@@ -63,7 +64,7 @@ export class Workers extends HostGroup {
       formerNames: { stage: "prepare", apply: "join" },
       stage: () => ({ parameters: { cluster: pki.clusterId } }),
       apply: (host) => ({
-        parameters: { labels: nodeLabels(host) },
+        parameters: { labels: nodeLabels(host), ...taintParameters(host) },
         secrets: {
           "/run/ha-kubernetes/ca.crt": pki.clusterCa.trusted,
           "/run/ha-kubernetes/joiner.crt": pki.joiner.certPem,

@@ -17,6 +17,9 @@ set -euo pipefail
 #   etcd=A,B       addresses of etcd's members; etcd_ca=, etcd_cert=, etcd_key=: paths, default those of a kubeadm master
 #   namespaces=A,B namespaces whose pods are checked, default kube-system
 #   network=NS/N   namespace and name of the pod network's DaemonSet
+#   policies=optional  a pod network that does not enforce NetworkPolicies is only warned of
+#   labels=HASH    checks that the nodes have the labels and taints of the config
+#   tainted=A,B    nodes whose taints keep the add-ons' pods off
 #   metrics=yes    checks that metrics-server knows the usage of every node
 #   class=C        storage class of which the checks create and mount a volume
 #   retains=yes    volumes of that class remain when their claim is deleted

@@ -78,6 +78,7 @@ check_cluster() {
   look_at_system_pods <<<"$facts"
   look_at_leases <<<"$facts"
   look_at_tokens
+  [ -z "${param[labels]:-}" ] || look_at_labels
   # Without `fast` the check pods test the DNS.
   [ "${param[workloads]:-no}" != yes ] || look_at_dns
   [ "${param[metrics]:-no}" != yes ] || look_at_metrics <<<"$facts"
@@ -143,6 +144,7 @@ look_at_system_pods() {
     node)
       IFS='|' read -r ready _ _ role _ <<<"$fields"
       if [ "$role" = master ]; then masters+=("$name"); else workers=$((workers + 1)); fi
+      [ "$role" = master ] || [[ ,${param[tainted]:-}, != *,$name,* ]] || workers=$((workers - 1))
       [ "$ready" = True ] || lost[$name]=1
       ;;
     pod)

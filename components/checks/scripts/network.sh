@@ -219,6 +219,8 @@ look_at_paths() {
   judge dns $(($1 * 2)) "names were answered on $1 nodes" "kubectl -n kube-system logs -l k8s-app=kube-dns"
   if [ "$1" -lt 2 ]; then
     finding warn network-policy "not checked: that needs two nodes" "add a worker"
+  elif [ "${param[policies]:-}" = optional ] && grep -q CONNECTED "$work/denied"; then
+    finding warn network-policy "your pod network enforces no NetworkPolicy, not those of the add-ons either" "switch that on in your pod network"
   elif grep -q CONNECTED "$work/denied"; then
     finding fail network-policy "a connection that a policy denies goes through" "look at the logs of calico-node or kube-router"
   else

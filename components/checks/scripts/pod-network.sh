@@ -5,7 +5,7 @@ set -euo pipefail
 # Waits for the pod network before the services are installed, whose own waits would end with an error about themselves.
 #
 #   nodes=A,B      nodes that need the network; it passes over those whose kubelet does not report, which the checks at the end name
-#   network=NS/N   namespace and name of the network's DaemonSet
+#   network=NS/N   namespace and name of the network's DaemonSet; empty for the operator's own network, of which only Ready nodes tell
 #   apps=A,B       labels k8s-app of the network's pods, each before those that need it
 #   endpoint=H:P   address of the API
 #   stall=N        seconds without progress after which it fails; an image that is being pulled is progress
@@ -22,13 +22,13 @@ set -euo pipefail
 readonly NETWORK_STATE='
 def condition: first(.status.conditions[]? | select(.type == "Ready").status) // "Unknown";
 def containers: (.status.initContainerStatuses // []) + (.status.containerStatuses // []);
-def app: .metadata.labels["k8s-app"];
+def app: .metadata.labels["k8s-app"] // .metadata.ownerReferences[0].name // .metadata.name;
 .[0].items as $all | .[1].items as $pods | ((.[2].items // []) | sort_by(.lastTimestamp // .eventTime) | group_by(.involvedObject.uid) | map({key: (.[0].involvedObject.uid // ""), value: .}) | from_entries) as $events
 | ($all | map(select(condition == "Unknown").metadata.name)) as $dead
 | ($pods | map(select(app == $set) | select(condition == "True"
     # With BGP, calico-node is not ready while another node is dead.
     or ($dead != [] and any(.status.containerStatuses[]?; .state.running))).spec.nodeName)) as $served
-| ($all | map(select(.metadata.name | IN($nodes | split(",")[])) | select(condition == "False" or (condition == "True" and (.metadata.name | IN($served[]) | not))).metadata.name)) as $waiting
+| ($all | map(select(.metadata.name | IN($nodes | split(",")[])) | select(condition == "False" or (condition == "True" and $set != "" and (.metadata.name | IN($served[]) | not))).metadata.name)) as $waiting
 | ($waiting[] | "waits \(.)"),
   ($pods | sort_by(app as $app | $apps | split(",") | index($app))[]
     | "reached \(app) \(.spec.nodeName) \(condition) \(containers | map(.state | keys[0]))",
@@ -64,10 +64,13 @@ phase_network() {
 # network_state: prints the lines of NETWORK_STATE. Raw requests save kubectl the decoding of the objects.
 network_state() {
   # Only a network that takes long needs the events, of which a cluster has many.
+  local pods="labelSelector=k8s-app+in+(${param[apps]})"
+  # Any pod network begins with pods in the hosts' own network.
+  [ -n "${param[network]}" ] || pods="fieldSelector=spec.hostNetwork%3Dtrue"
   local events="/api/v1/events?fieldSelector=involvedObject.kind%3DPod"
   {
     network_kubectl get --raw /api/v1/nodes &&
-      network_kubectl get --raw "/api/v1/pods?labelSelector=k8s-app+in+(${param[apps]})" &&
+      network_kubectl get --raw "/api/v1/pods?$pods" &&
       { [ "$((SECONDS - start))" -lt $((param[stall] / 2)) ] || network_kubectl get --raw "$events"; }
   } | jq -rs --arg nodes "${param[nodes]}" --arg set "${param[network]#*/}" --arg apps "${param[apps]}" "$NETWORK_STATE"
 }
@@ -83,6 +86,7 @@ network_failed() {
     "the API does not answer at ${param[endpoint]}" "ha health"
   nodes=$(sed -n 's/^waits //p' <<<"$1" | awk 'NR <= 6 { printf "%s%s", (NR > 1 ? ", " : ""), $0 } END { if (NR > 6) printf " and %d more", NR - 6 }')
   seen="the pod network (${param[network]#*/}) $2 on $nodes"
+  [ -n "${param[network]}" ] || seen="your own pod network (network.cni: none) $2 on $nodes"
   IFS='|' read -r pod_namespace pod node container words < <(sed -n 's/^suspect //p' <<<"$1") || no_pod_failed "$1" "$seen"
   ! grep -qxF "pulls $pod" <<<"$1" || die "$seen: the image of pod $pod on $node is still being pulled" \
     "the registry or the way to it is slow" "pulumi up again; the pull goes on meanwhile"
@@ -104,7 +108,12 @@ network_failed() {
 no_pod_failed() {
   local node words
   node=$(sed -n '/^waits /{s///p;q}' <<<"$1")
-  if grep -q "^reached ${param[network]#*/} $node " <<<"$1"; then
+  if [ -z "${param[network]}" ]; then
+    words=$(network_kubectl get node "$node" -o 'jsonpath={.status.conditions[?(@.type=="Ready")].message}') || true
+    die "$2: $node is not Ready: $words" \
+      "the program installs no pod network, or lets it depend on the whole cluster, or its pods don't tolerate the nodes' taints" \
+      "install it with the cluster's provider and without dependsOn (docs/networks.md), then pulumi up again"
+  elif grep -q "^reached ${param[network]#*/} $node " <<<"$1"; then
     words=$(network_kubectl get node "$node" -o 'jsonpath={.status.conditions[?(@.type=="Ready")].message}') || true
     die "$2: its pod runs, but $node is not Ready: $words" "that error" "kubectl describe node $node; on that host: journalctl -u kubelet -n 50"
   fi

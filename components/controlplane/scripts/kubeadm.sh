@@ -69,7 +69,10 @@ etcd_range() {
 master_init() {
   # The job must not inherit the ssh session and the lock, which have to end with this script.
   admit_when_ready 3>&- 4>&- 9>&- &
-  kubeadm init --config /etc/kubernetes/ha/init.yaml --skip-token-print
+  # One attempt: the next run resets this host first.
+  kubeadm_attempts "kubeadm init" 0 0 "a part of the control plane does not start, or can't reach etcd" \
+    "on the host: read $LOG_DIR/apply.log; tail /var/log/pods/kube-system_*/*/*.log" \
+    kubeadm_run init --config /etc/kubernetes/ha/init.yaml --skip-token-print
   # Deletes the token that kubeadm always creates: each worker creates its own when it joins.
   own_kubectl -n kube-system delete secrets --field-selector type=bootstrap.kubernetes.io/token
   cluster_objects
@@ -127,8 +130,7 @@ note_etcd_servers() {
 # master_join: joins the cluster by this host's own administrator's kubeconfig.
 master_join() {
   # 5 minutes, so that a slow host can try a second time.
-  retry 300 2 kubeadm_join || die "kubeadm join failed: $(kubeadm_error)" \
-    "the API or etcd was not ready" "read $LOG_DIR/apply.log on the host, then pulumi up again"
+  kubeadm_attempts "kubeadm join" 300 2 "the API or etcd was not ready" "read $LOG_DIR/apply.log on the host, then pulumi up again" kubeadm_join
   # The kubelet closes its connections when it gets its first certificate. If it was announcing its static pods just then, it would announce
   # them again only after a minute, and the checks would wait for them.
   retry 3 0.5 static_pods_announced || systemctl restart kubelet
@@ -150,10 +152,10 @@ kubeadm_join() {
   # wake_kubelet must not inherit the ssh session and the lock, which have to end with this script.
   wake_kubelet 3>&- 4>&- 9>&- &
   waker=$!
-  kubeadm join --config /etc/kubernetes/ha/join.yaml || code=$?
+  kubeadm_run join --config /etc/kubernetes/ha/join.yaml || code=$?
   kill "$waker" 2>/dev/null || true
   [ "$code" -ne 0 ] || return 0
-  master_reset
+  kubeadm_changed_nothing || master_reset
   return 1
 }
 

@@ -30,6 +30,7 @@ phase_apply() {
   fi
   write_secrets
   step "files" master_files
+  node_taints
   step "firewall" host_firewall
   # Stacked etcd runs in a pod, but the backup needs its programs on the host.
   [ -n "$ETCD_ENDPOINTS" ] || step "etcd's programs" install_tar etcd /usr/local/bin
@@ -43,6 +44,7 @@ phase_apply() {
   step "approver" start_unit kubelet-serving-approver.service /etc/systemd/system/kubelet-serving-approver.service \
     /usr/local/sbin/kubelet-serving-approver
   step "leave" start_unit ha-kubernetes-leave.service /etc/systemd/system/ha-kubernetes-leave.service /usr/local/sbin/ha-kubernetes-leave
+  step "labels" labels_service
   step "metrics" host_metrics
   step "backup" host_backup
   rm -f "$BEGIN_WITH"
@@ -60,6 +62,7 @@ master_build() {
     return
   fi
   step "no other cluster" no_other_cluster
+  step "flags" flags_known
   [ -n "$ETCD_ENDPOINTS" ] || step "snapshot" stacked_snapshot
   : | put_file "$STATE_DIR/kubeadm-started" 0644
   [ -n "$ETCD_ENDPOINTS" ] || step "etcd's data" stacked_begin
@@ -129,6 +132,7 @@ phase_wipe() {
   ! cluster_goes_on || end_static_pods 10 kube-apiserver || true
   host_backup_off
   etcd_programs_off
+  labels_service_off
   systemctl disable --quiet --now kubelet-serving-approver.service ha-kubernetes-leave.service 2>/dev/null || true
   rm -f /etc/systemd/system/{kubelet-serving-approver,ha-kubernetes-leave}.service \
     /usr/local/sbin/{kubelet-serving-approver,ha-kubernetes-leave}

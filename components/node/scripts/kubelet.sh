@@ -23,6 +23,17 @@ node_kubelet() {
   fi
 }
 
+# node_taints: lets the kubelet register its node with the host's taints, so that no pod gets there before them. It registers only when it
+# starts, so it needs no restart. node-labels.sh changes the taints of a registered node.
+node_taints() {
+  local file=/etc/kubernetes/kubelet.conf.d/20-taints.conf
+  if [ -z "${param[taints]:-}" ]; then
+    rm -f "$file"
+  else
+    printf 'apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\nregisterWithTaints: %s\n' "${param[taints]}" | put_file "$file" 0600
+  fi
+}
+
 # node_kubelet_facts: prints the part of the kubelet's config that depends on this host.
 node_kubelet_facts() {
   local kind source
@@ -44,10 +55,17 @@ node_kubelet_facts() {
   if [ "$kind" = overlay ]; then
     printf 'localStorageCapacityIsolation: false\n'
   fi
-  # "DEVICE[FOLDER]" is a folder on a disk that this host shares with others (on btrfs it is a subvolume of its own). The kubelet can't free
-  # such a disk, so it must neither remove images nor evict pods before the disk is nearly full.
-  if [[ $source = *"["* && $kind != btrfs ]]; then
+  # "DEVICE[DIRECTORY]" is a bind mount (on btrfs it is a subvolume). The kubelet can't free a disk that it shares with other hosts, so it
+  # must neither remove images nor evict pods before the disk is nearly full.
+  if [[ $source = *"["* && $kind != btrfs ]] && node_shares_disk; then
     printf 'imageGCHighThresholdPercent: 100\nevictionHard:\n'
     printf '  memory.available: 100Mi\n  nodefs.available: 1Gi\n  nodefs.inodesFree: 1%%\n  imagefs.available: 1Gi\n'
   fi
+}
+
+# node_shares_disk: true if a bind mount is taken for a disk of several hosts: in a container, and on a node that an earlier release has
+# built with these settings, as other ones would restart its kubelet and might evict its pods.
+node_shares_disk() {
+  systemd-detect-virt --container --quiet ||
+    { [ -e "$STATE_DIR/built" ] && grep -qsx 'imageGCHighThresholdPercent: 100' /etc/kubernetes/kubelet.conf.d/10-host.conf; }
 }

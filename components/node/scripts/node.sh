@@ -26,7 +26,8 @@ node_stage() {
   fi
   step "images" node_images
   # After a boot kube-router has no routes to other nodes yet. It writes this file again when it has them, and pods start then.
-  echo 'r! /etc/cni/net.d/10-kuberouter.conflist' | put_file /etc/tmpfiles.d/ha-kubernetes.conf 0644
+  [ "$(built_with network.cni)" = none ] ||
+    echo 'r! /etc/cni/net.d/10-kuberouter.conflist' | put_file /etc/tmpfiles.d/ha-kubernetes.conf 0644
 }
 
 # node_runtime: installs kernel settings, container runtime and kubelet, and restarts the services whose files changed.
@@ -96,11 +97,6 @@ node_reports() {
 node_status() {
   kubectl --kubeconfig /etc/kubernetes/kubelet.conf get node "${param[host]}" \
     -o "jsonpath={range .status.conditions[?(@.type==\"Ready\")]}$1{end}"
-}
-
-# kubeadm_error: prints the last error of kubeadm in the log of phase `apply`.
-kubeadm_error() {
-  grep -E '^error|\[ERROR' "$LOG_DIR/apply.log" | tail -n 1 | cut -c1-300
 }
 
 # node_preflight [PORT...]: checks of a new node. PORT: further ports that must be free.

@@ -17,14 +17,12 @@ node_wipe() {
   wipe_mounts
   wipe_network
   [ "$(built_with network.cni)" != calico ] || wipe_calico
+  [ "$(built_with network.cni)" != none ] || wipe_own_network
   rm -rf /etc/kubernetes /etc/cni /etc/containerd /opt/cni /var/lib/cni /run/flannel \
     /etc/systemd/system/{kubelet,containerd}.service /etc/systemd/system/kubelet.service.d \
     /etc/modules-load.d/ha-kubernetes.conf /etc/tmpfiles.d/ha-kubernetes.conf /etc/sysctl.d/90-ha-kubernetes.conf \
     /usr/local/bin/{containerd,containerd-shim-runc-v2,ctr,kubelet,kubeadm,kubectl} /usr/local/sbin/runc
-  local folder
-  for folder in /var/lib/kubelet /var/lib/containerd /run/containerd; do
-    [ ! -d "$folder" ] || find "$folder" -xdev -mindepth 1 -delete 2>/dev/null || true
-  done
+  wipe_data_directories
   systemctl unmask --quiet swap.target
   "${1:-true}"
   wipe_common
@@ -56,14 +54,6 @@ wipe_processes() {
       kill -9 "$pid" 2>/dev/null || true
     fi
   done
-}
-
-wipe_mounts() {
-  local at
-  awk '$2 ~ "^/(var/lib/(kubelet|containerd)|run/(containerd|netns))/" { print $2 }' /proc/mounts | sort -r |
-    while read -r at; do
-      umount -l "$at" || true
-    done
 }
 
 # pod_links: prints this host's ends of the pods' interfaces.
@@ -106,6 +96,15 @@ wipe_calico() {
   while umount -l /run/calico/cgroup 2>/dev/null; do :; done
   rm -rf --one-file-system /run/calico /var/lib/calico /var/log/calico
   rmdir /run/nodeagent 2>/dev/null || true
+}
+
+# wipe_own_network: removes what the common pod networks leave that would misroute the pods of a later cluster. The rest ends with a reboot.
+wipe_own_network() {
+  local link
+  [ ! -d /var/lib/calico ] || wipe_calico
+  for link in cilium_host cilium_vxlan cilium_geneve flannel.1; do
+    ip link delete "$link" 2>/dev/null || true
+  done
 }
 
 # built_with SETTING: prints the value of a setting that a node can't change.

@@ -29,3 +29,17 @@ export function taintsOf({ taints = [] }: Tainted): Taint[] {
 export function keepsPodsOff(host: Tainted): boolean {
   return taintsOf(host).some(({ effect }) => effect !== "PreferNoSchedule");
 }
+
+/** Whether the config gives a host any label or taint. */
+export function hasLabels({
+  labels = {},
+  taints = [],
+}: Tainted & { readonly labels?: object | undefined }): boolean {
+  return Object.keys(labels).length + taints.length > 0;
+}
+
+/** Tolerations of all taints that the config gives these hosts, for pods that every node needs. */
+export function tolerationsOf(hosts: readonly Tainted[]): { key: string; operator: "Exists" }[] {
+  const keys = new Set(hosts.flatMap(taintsOf).map(({ key }) => key));
+  return [...keys].toSorted().map((key) => ({ key, operator: "Exists" }));
+}

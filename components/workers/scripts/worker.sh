@@ -16,6 +16,7 @@ phase_apply() {
   receive_secrets
   worker_kubeconfig "{\"client-certificate\": \"$RUN/joiner.crt\", \"client-key\": \"$RUN/joiner.key\"}" | put_file "$RUN/joiner.conf" 0600
   node_rejoin
+  node_taints
   if ! node_is_built; then
     # kubeadm refuses a host with the files of a join that was killed.
     [ ! -e "$STATE_DIR/kubeadm-started" ] || step "reset" kubeadm reset --force
@@ -57,13 +58,8 @@ worker_join() {
     lease_seconds=300
     lease_take join "$JOINS_AT_ONCE"
   fi
-  retry 240 3 worker_kubeadm_join || {
-    # Code 0: this failure does not keep other workers from joining.
-    lease_end 0
-    die "kubeadm join failed: $(kubeadm_error)" \
-      "the API can't be reached at $ENDPOINT from here, or refuses the joiner's certificate" \
-      "on the host: curl -k https://$ENDPOINT/readyz, and read $LOG_DIR/apply.log"
-  }
+  kubeadm_attempts "kubeadm join" 240 3 "the API can't be reached at $ENDPOINT from here, or refuses the joiner's certificate" \
+    "on the host: curl -k https://$ENDPOINT/readyz, and read $LOG_DIR/apply.log" worker_kubeadm_join
   lease_end 0
 }
 
@@ -78,10 +74,10 @@ worker_kubeadm_join() {
   worker_kubeconfig "{\"token\": \"${param[token]}\"}" | put_file "$RUN/discovery.conf" 0600
   filled kubeadm-join.yaml | put_file "$RUN/join.yaml" 0600
   local code=0
-  kubeadm join --config "$RUN/join.yaml" || code=$?
+  kubeadm_run join --config "$RUN/join.yaml" || code=$?
   worker_revoke || code=$?
   param[token]=""
-  [ "$code" -eq 0 ] || kubeadm reset --force || true
+  [ "$code" -eq 0 ] || kubeadm_changed_nothing || kubeadm reset --force || true
   return "$code"
 }
 

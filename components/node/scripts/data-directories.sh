@@ -1,0 +1,37 @@
+#!/usr/bin/env bash
+set -euo pipefail
+
+# The data directories of kubelet and containerd, for the wipe. Each may be a disk, a bind mount or a symbolic link, which stays.
+
+# data_directories: prints their real paths, which are those in the list of mounts.
+data_directories() {
+  realpath -qe /var/lib/kubelet /var/lib/containerd /run/containerd || true
+}
+
+# mounts_below DIRECTORY: prints the mount points below a directory, the innermost first.
+mounts_below() {
+  local at
+  while read -r _ at _; do
+    printf -v at %b "${at//\\/\\0}"
+    [[ $at != "$1"/* ]] || printf '%s\n' "$at"
+  done </proc/self/mounts | sort -r
+}
+
+# wipe_mounts: unmounts the pods' volumes, root file systems and network namespaces.
+wipe_mounts() {
+  local directory at
+  while read -r directory; do
+    while read -r at; do umount -l "$at" || true; done < <(mounts_below "$directory")
+  done < <(data_directories && echo /run/netns)
+}
+
+# wipe_data_directories: empties them, except for what is still mounted there. `find -xdev` alone would enter a bind mount of the same disk,
+# such as a local volume.
+wipe_data_directories() {
+  local directory at kept
+  while read -r directory; do
+    kept=(-path "$directory/lost+found")
+    while read -r at; do kept+=(-o -samefile "$at"); done < <(mounts_below "$directory")
+    find "$directory" -xdev -mindepth 1 \( "${kept[@]}" \) -prune -o -print0 | sort -rz | xargs -0r rm -df 2>/dev/null || true
+  done < <(data_directories)
+}
