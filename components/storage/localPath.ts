@@ -27,8 +27,8 @@ const LABELS = { "app.kubernetes.io/name": NAME };
 export function localPath(
   name: string,
   folder: string,
-  { after, tolerations }: { after: pulumi.Resource[]; tolerations: readonly object[] },
-  opts: pulumi.CustomResourceOptions,
+  after: pulumi.Resource[],
+  { tolerations, ...opts }: pulumi.CustomResourceOptions & { tolerations?: readonly object[] },
 ): pulumi.Resource[] {
   const { core, rbac, apps } = kubernetes;
   const resource = `${name}-local-path`;

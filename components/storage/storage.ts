@@ -39,7 +39,7 @@ export class Storage extends pulumi.ComponentResource {
         ? ceph(name, { ceph: storage.ceph, secrets, chart: cephChart, after, tolerations }, child)
         : []),
       ...(storage.localPath.enabled
-        ? localPath(name, storage.localPath.folder, { after, tolerations }, child)
+        ? localPath(name, storage.localPath.folder, after, { ...child, tolerations })
         : []),
       ...(storage.nfs ? nfs(name, nfsChart, after, child) : []),
       ...makeClasses(name, storage, child),

@@ -1,0 +1,92 @@
+import { strict as assert } from "node:assert";
+import { join } from "node:path";
+import { Engine } from "../../../../lab/engine";
+import type { EventFollower } from "../../../../lab/events";
+import * as hosts from "../../../../lab/hosts/hosts";
+import { BUNDLE_SERVER } from "../../../../lab/lab";
+import { operate, pulumiUp, readState } from "../../../../lab/up";
+import { assertChecksPassed } from "../../support/checks";
+import { MASTERS, STACKED, withNewHosts } from "../../support/cluster";
+import { ha, health } from "../../support/ha";
+import { assertWiped } from "../../support/hostAssertions";
+import { nodeNames, readyNodes } from "../../support/kubectl";
+import { editConfig, lab, progress, runOn, saveKubeconfig } from "../../support/lab";
+
+const NODES = [...MASTERS, "w1", "w2", "w3", "w4"];
+
+/** Configuration of the site's load balancer, on a host that is not part of the stack. */
+const BALANCER = `defaults
+  mode tcp
+  timeout connect 2s
+  timeout client 1h
+  timeout server 1h
+listen api
+  bind :6443
+  option httpchk GET /readyz
+  default-server check check-ssl verify none inter 1s fall 5 rise 1
+  timeout check 10s
+${MASTERS.map((name, i) => `  server ${name} 192.168.10.${101 + i}:6443`).join("\n")}
+`;
+
+/** Stands in for the site's registry: imports the network's image, which the package does not install, as soon as containerd runs. */
+const IMPORT_IMAGE = `bundle=http://${BUNDLE_SERVER.address}:${BUNDLE_SERVER.port}
+  curl -fsS -o /root/network.tar "$bundle/$(curl -fsS $bundle/manifest.txt | awk '/kube-router/ { print $2 }')"
+  systemd-run --collect sh -c 'until /usr/local/bin/ctr -n k8s.io images import --local /root/network.tar; do sleep 3; done'`;
+
+describe("a cluster behind an external load balancer whose program installs its own pod network", () => {
+  let engine: Engine;
+  let spare: object | undefined;
+  const up = (): Promise<EventFollower> => pulumiUp(lab, engine, progress);
+
+  withNewHosts({ ...STACKED, workers: 4, loadBalancers: 1 });
+
+  before(async () => {
+    const root = join(lab.root, "test/lab/support/ownNetwork");
+    engine = new Engine({ ...lab, root }, (await readState(lab))?.tools.pulumi ?? "");
+    await runOn("lb1", `cat >/root/balancer.cfg <<'END'\n${BALANCER}END\n`);
+    await runOn("lb1", "systemd-run --collect --unit=balancer haproxy -W -f /root/balancer.cfg");
+    await Promise.all(NODES.map((node) => runOn(node, IMPORT_IMAGE)));
+    await editConfig((cluster) => {
+      spare = cluster.hosts.find(({ name }) => name === "w4");
+      cluster.hosts = cluster.hosts.filter(({ name }) => name !== "lb1" && name !== "w4");
+      cluster["loadBalancer"] = { mode: "external" };
+      cluster["endpoint"] = { address: "192.168.10.11", dnsName: "api.example.com" };
+      cluster["network"] = { cni: "none" };
+    });
+  });
+
+  it("is built by one `up`, whose checks wait for that network", async () => {
+    assert(assertChecksPassed(await up()).includes("pod-network"));
+    await saveKubeconfig();
+    assert.equal(await readyNodes(), 6);
+    assert.equal(await runOn("w1", "ls /etc/cni/net.d"), "20-own.conflist");
+  });
+
+  it("is healthy, and not changed by a further `up`", async () => {
+    assert.deepEqual(
+      (await health()).findings.filter(({ verdict }) => verdict === "fail"),
+      [],
+    );
+    assert.deepEqual(Object.keys((await up()).changes), ["same"]);
+  });
+
+  it("replaces a dead worker", async () => {
+    await hosts.kill(lab, "w3");
+    await editConfig((cluster) => {
+      Object.assign(cluster.hosts.find(({ name }) => name === "w3") ?? {}, { lost: true });
+      cluster.hosts.push(spare as (typeof cluster.hosts)[number]);
+    });
+    assertChecksPassed(await up());
+    assert.deepEqual(await nodeNames(), [...MASTERS, "w1", "w2", "w4"]);
+  });
+
+  it("reboots a worker", async () => {
+    const { code, output } = await ha("reboot", "w1");
+    assert.equal(code, 0, output);
+  });
+
+  it("leaves nothing of that network on the hosts after `destroy`", async () => {
+    await operate(lab, engine, progress, ["destroy", "--yes", "--skip-preview", "--parallel", "48"]);
+    await Promise.all(NODES.filter((node) => node !== "w3").map((node) => assertWiped(node)));
+  });
+});

@@ -1,0 +1,63 @@
+import assert from "node:assert/strict";
+import { readdirSync } from "node:fs";
+import { TestHost } from "../host/testHost";
+
+const ATTACHED = {
+  "a bind mount": "mkdir /var/lib/kubelet; mount --bind '/var/data disk/kubelet' /var/lib/kubelet",
+  "a symbolic link": "ln -s '/var/data disk/kubelet' /var/lib/kubelet",
+};
+
+describe("/var/lib/kubelet on a data disk", () => {
+  let host: TestHost;
+  TestHost.each((made) => {
+    host = made;
+    for (const file of [
+      "kubelet/config.yaml",
+      "kubelet/lost+found/1",
+      "kubelet/pods/a/volume/.keep",
+      "volume/data",
+    ])
+      host.write(`/var/data disk/${file}`, "");
+  });
+
+  const wipe = async (attach: string, steps: string): Promise<void> => {
+    const { status, stderr } = await host.run({
+      phase: `${attach}; mount --bind '/var/data disk/volume' /var/lib/kubelet/pods/a/volume; ${steps}`,
+      shell: ["node/scripts/data-directories.sh"],
+    });
+    assert.equal(status, 0, stderr);
+  };
+  const left = (directory: string): string[] => readdirSync(host.at(`/var/data disk/${directory}`));
+
+  for (const [how, attach] of Object.entries(ATTACHED))
+    it(`is wiped as ${how}, but not the volumes of its pods`, async () => {
+      await wipe(attach, "wipe_mounts; wipe_data_directories");
+      assert.deepEqual([left("kubelet"), left("volume")], [["lost+found"], ["data"]]);
+    });
+
+  it("keeps the data of a volume that could not be unmounted", async () => {
+    await wipe(ATTACHED["a bind mount"], "wipe_data_directories");
+    assert.deepEqual([left("kubelet"), left("volume")], [["lost+found", "pods"], ["data"]]);
+  });
+
+  for (const [title, container, before, cleans] of [
+    ["has its unused images removed", false, ":", true],
+    ["is not cleaned in a container, which shares the disk", true, ":", false],
+    [
+      "keeps the settings that an earlier release gave its running node",
+      false,
+      "touch $STATE_DIR/built; echo 'imageGCHighThresholdPercent: 100' | put_file /etc/kubernetes/kubelet.conf.d/10-host.conf 0600",
+      false,
+    ],
+  ] as const)
+    it(title, async () => {
+      host.fake("systemctl");
+      host.fake("systemd-detect-virt", String(container));
+      const { status, stderr } = await host.run({
+        phase: `${ATTACHED["a bind mount"]}; mount -t tmpfs none /etc; ${before}; node_kubelet_facts >/var/facts`,
+        shell: ["node/scripts/kubelet.sh"],
+      });
+      assert.equal(status, 0, stderr);
+      assert.equal(/imageGC|evictionHard/.test(host.read("/var/facts")), !cleans);
+    });
+});
