@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
-import { stringify } from "yaml";
 import type { OidcSpec } from "../spec/oidc";
 import type { ClusterSpec } from "../spec/types";
+import { toYaml } from "../spec/yaml";
 import { TRUSTED_NAMESPACES } from "../spec/wellKnown";
 
 /**
@@ -10,7 +10,7 @@ import { TRUSTED_NAMESPACES } from "../spec/wellKnown";
  *
  * @see https://kubernetes.io/docs/reference/access-authn-authz/authentication/#anonymous-authenticator-configuration
  */
-export const AUTHENTICATION = stringify({
+export const AUTHENTICATION = toYaml({
   apiVersion: "apiserver.config.k8s.io/v1",
   kind: "AuthenticationConfiguration",
   anonymous: { enabled: true, conditions: ["/livez", "/readyz", "/healthz"].map((path) => ({ path })) },
@@ -26,8 +26,7 @@ export function authenticationConfig({ controlPlane: { oidc }, trustedCas = [] }
   // The API server has the host's CAs, public and private ones; `certificateAuthority` would take the public ones from it. It reads them
   // only once, so another sum has to restart it.
   const cas = `# trustedCas: ${createHash("sha256").update(trustedCas.join("")).digest("hex")}\n`;
-  // It reads YAML 1.1, in which a bare `no` or `on` is a boolean.
-  return AUTHENTICATION + cas + stringify({ jwt: [jwtAuthenticator(oidc)] }, { version: "1.1" });
+  return AUTHENTICATION + cas + toYaml({ jwt: [jwtAuthenticator(oidc)] });
 }
 
 function jwtAuthenticator(oidc: OidcSpec): object {
@@ -58,7 +57,7 @@ function jwtAuthenticator(oidc: OidcSpec): object {
  *
  * @see https://kubernetes.io/docs/tasks/configure-pod-container/enforce-standards-admission-controller/
  */
-export const ADMISSION = stringify({
+export const ADMISSION = toYaml({
   apiVersion: "apiserver.config.k8s.io/v1",
   kind: "AdmissionConfiguration",
   plugins: [
@@ -86,7 +85,7 @@ export const ADMISSION = stringify({
  *
  * @see https://kubernetes.io/docs/tasks/debug/debug-cluster/audit/
  */
-export const AUDIT_POLICY = stringify({
+export const AUDIT_POLICY = toYaml({
   apiVersion: "audit.k8s.io/v1",
   kind: "Policy",
   omitStages: ["RequestReceived"],
@@ -134,7 +133,7 @@ export const AUDIT_POLICY = stringify({
  * only key "key1", so each key also decrypts under that name (see `keep_key_name` in scripts/keys.sh).
  */
 export function encryptionConfig(keys: readonly string[]): string {
-  return stringify({
+  return toYaml({
     apiVersion: "apiserver.config.k8s.io/v1",
     kind: "EncryptionConfiguration",
     resources: [

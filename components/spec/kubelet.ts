@@ -81,7 +81,7 @@ export function kubeletSpec(
 ): KubeletSpec {
   const reserved = (key: "systemReserved" | "kubeReserved"): KubeletSpec =>
     record === undefined || Boolean(record.settings[`kubelet.${key}`])
-      ? { [key]: config[key] ?? RESERVED }
+      ? { [key]: config[key] ?? { ...RESERVED } }
       : {};
   return { ...config, ...reserved("systemReserved"), ...reserved("kubeReserved") };
 }

@@ -15,6 +15,7 @@ export const MONITORING_DEFAULTS: Record<
   { scrapeIntervalSeconds: number; volumeGiB: number; memoryGiB: number }
 > = {
   // An alert with "for: 1m" sees four samples, and at this size they cost nothing.
+  compact: { scrapeIntervalSeconds: 15, volumeGiB: 40, memoryGiB: 2 },
   small: { scrapeIntervalSeconds: 15, volumeGiB: 40, memoryGiB: 2 },
   // An alert with "for: 1m" sees two samples (kube-prometheus' own default is 30 s too).
   medium: { scrapeIntervalSeconds: 30, volumeGiB: 60, memoryGiB: 6 },
@@ -27,7 +28,10 @@ const URL_SECRET = "Name of the secret config key that holds its URL.";
 const receiversSchema = z.strictObject({
   email: z
     .strictObject({
-      to: text(checkMailAddress).meta(about("Address that gets the alerts.")),
+      to: z
+        .union([text(checkMailAddress), z.array(text(checkMailAddress)).min(1)])
+        .transform((to) => [to].flat().join(", "))
+        .meta(about("Address that gets the alerts, or a list of them.")),
       from: text(checkMailAddress).meta(about("Address of the sender.")),
       smarthost: text(checkHostAndPort).meta(about("Mail server, host:port; it must offer TLS.")),
       username: z.string().min(1).optional().meta(about("User at the mail server.")),

@@ -21,6 +21,8 @@ export interface StorageArgs {
   nfsChart?: ChartFile;
   /** Taints of workers that the pods which serve a node's volumes tolerate; none by default. */
   tolerations?: readonly { key: string; operator: "Exists" }[];
+  /** Whether control plane nodes with the label `node-role.kubernetes.io/worker` count as workers; false by default. */
+  controlPlaneWorks?: boolean;
   /** Resources to wait for: nodes on which the provisioners can run. */
   after?: pulumi.Resource[];
 }
@@ -32,7 +34,7 @@ export class Storage extends pulumi.ComponentResource {
 
   constructor(name: string, args: StorageArgs, opts?: pulumi.ComponentResourceOptions) {
     super("ha-kubernetes:index:Storage", name, {}, opts);
-    const { storage, secrets, cephChart, nfsChart, after = [], tolerations = [] } = args;
+    const { storage, secrets, cephChart, nfsChart, controlPlaneWorks = false, after = [], tolerations = [] } = args;
     const child = objectOptions(this, opts);
     this.ready = [
       ...(storage.ceph
@@ -41,7 +43,7 @@ export class Storage extends pulumi.ComponentResource {
       ...(storage.localPath.enabled
         ? localPath(name, storage.localPath.folder, after, { ...child, tolerations })
         : []),
-      ...(storage.nfs ? nfs(name, nfsChart, after, child) : []),
+      ...(storage.nfs ? nfs(name, { chart: nfsChart, controlPlaneWorks, after }, child) : []),
       ...makeClasses(name, storage, child),
     ];
     this.registerOutputs();

@@ -24,8 +24,15 @@ node_wipe() {
   [ "$(built_with network.cni)" != none ] || wipe_own_network
   rm -rf /run/flannel /etc/modules-load.d/ha-kubernetes.conf /etc/tmpfiles.d/ha-kubernetes.conf /etc/sysctl.d/90-ha-kubernetes.conf
   wipe_data_directories
+  [ -z "${LOCAL_PATH:-}" ] || wipe_local_volumes
   "${1:-true}"
   wipe_common
+}
+
+# wipe_local_volumes: deletes the local volumes of this node, and no other files in their directory.
+wipe_local_volumes() {
+  rm -rf "${LOCAL_PATH:?}"/pvc-*
+  rmdir --ignore-fail-on-non-empty "$LOCAL_PATH" 2>/dev/null || true
 }
 
 # cluster_goes_on: true if the API answers and has the ConfigMap of remove-hosts.sh, which `pulumi destroy` deletes first.

@@ -18,7 +18,7 @@ export const labelKeys = {
 };
 
 /** Rules of these keys. */
-export const labelRules: readonly Rule[] = [onNodesOnly, repeatedTaints, untaintedWorker];
+export const labelRules: readonly Rule[] = [onNodesOnly, workerLabel, repeatedTaints, untaintedWorker];
 
 /** @see https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/#syntax-and-character-set */
 const NAME = /^[A-Za-z0-9]([-._A-Za-z0-9]{0,61}[A-Za-z0-9])?$/;
@@ -81,6 +81,14 @@ function* onNodesOnly(config: ClusterConfig): Generator<RuleProblem> {
           "on a host that is no Kubernetes node",
           "delete them: only control plane nodes and workers have them",
         );
+}
+
+/** On a control plane node this label says that it is a worker too. */
+function* workerLabel({ hosts }: ClusterConfig): Generator<RuleProblem> {
+  const label = "node-role.kubernetes.io/worker";
+  for (const [i, { labels, role }] of hosts.entries())
+    if (labels?.[label] !== undefined && role.includes("master"))
+      yield error(`hosts[${i}].labels`, label, "follows from a control plane node's roles", "delete it, and write role: [control-plane, worker]");
 }
 
 /** The API takes one taint for each key and effect. */

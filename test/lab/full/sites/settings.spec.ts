@@ -5,7 +5,7 @@ import { serveOidcIssuer, type OidcIssuer } from "../../../../lab/site/oidcIssue
 import { serveRouter, type Router } from "../../../../lab/site/router";
 import type { Config } from "../../../../lab/stackConfig";
 import { assertChecksPassed } from "../../support/checks";
-import { MASTERS, STACKED, withNewHosts } from "../../support/cluster";
+import { COMPACT_WITH_WORKER, MASTERS, withNewHosts } from "../../support/cluster";
 import { health } from "../../support/ha";
 import { kubectl, kubectlOnM1 } from "../../support/kubectl";
 import { editConfig, failingUp, lab, runOn, saveKubeconfig, up } from "../../support/lab";
@@ -62,7 +62,7 @@ describe("a cluster with a site's own settings", () => {
   const jane = (more: object = {}): string =>
     issuer.token({ aud: "kubernetes", sub: "jane", groups: ["admins"], ...more });
 
-  withNewHosts({ ...STACKED, without: [...(STACKED.without ?? []), "metrics"] });
+  withNewHosts(COMPACT_WITH_WORKER);
 
   before(async () => {
     [issuer, router] = [await serveOidcIssuer(lab), await serveRouter(lab, NODES_ASN)];
@@ -76,7 +76,7 @@ describe("a cluster with a site's own settings", () => {
         bgp: { asn: NODES_ASN, peers: [router.peer] },
       });
       setHost(cluster, "m2", { labels: { "example.com/disk": "nvme" } });
-      setHost(cluster, "w3", {
+      setHost(cluster, "w1", {
         labels: { "example.com/gpu": "true", [ROLE]: "" },
         taints: ["example.com/gpu=true:NoSchedule"],
       });
@@ -126,7 +126,7 @@ describe("a cluster with a site's own settings", () => {
 
   it("gives pods the MTU, and the router a route to each node's pods", async () => {
     const mtus = await Promise.all(
-      ["w1", "w2"].map((host) => runOn(host, "ip -o link show master kube-bridge")),
+      MASTERS.map((host) => runOn(host, "ip -o link show master kube-bridge")),
     );
     assert.deepEqual(new Set(mtus.join("").match(/mtu \d+/g)), new Set(["mtu 1400"]));
     const networks = (await kubectl("get", "nodes", "-o", "jsonpath={.items[*].spec.podCIDR}")).split(" ");
@@ -135,7 +135,7 @@ describe("a cluster with a site's own settings", () => {
 
   it("has the labels and taints, also those that a kubelet may not set", async () => {
     assert.deepEqual(await marksOf("m2"), ["example.com/disk=nvme"]);
-    assert.deepEqual(await marksOf("w3"), [
+    assert.deepEqual(await marksOf("w1"), [
       "example.com/gpu=true",
       "example.com/gpu=true:NoSchedule",
       `${ROLE}=`,
@@ -147,17 +147,17 @@ describe("a cluster with a site's own settings", () => {
   });
 
   it("changes and removes them without a kubelet's restart, and keeps those of others", async () => {
-    const started = (): Promise<string> => runOn("w3", "systemctl show -p MainPID kubelet");
+    const started = (): Promise<string> => runOn("w1", "systemctl show -p MainPID kubelet");
     const before = await started();
-    await kubectl("label", "node", "w3", "example.com/other=1");
-    await kubectl("taint", "node", "w3", "example.com/other=1:PreferNoSchedule");
+    await kubectl("label", "node", "w1", "example.com/other=1");
+    await kubectl("taint", "node", "w1", "example.com/other=1:PreferNoSchedule");
     await editConfig((cluster) => {
       setHost(cluster, "m2", { labels: {} });
-      setHost(cluster, "w3", { labels: { [ROLE]: "" }, taints: ["example.com/gpu=a100:NoExecute"] });
+      setHost(cluster, "w1", { labels: { [ROLE]: "" }, taints: ["example.com/gpu=a100:NoExecute"] });
     });
     assertChecksPassed(await up());
     assert.deepEqual(await marksOf("m2"), []);
-    assert.deepEqual(await marksOf("w3"), [
+    assert.deepEqual(await marksOf("w1"), [
       "example.com/gpu=a100:NoExecute",
       "example.com/other=1",
       "example.com/other=1:PreferNoSchedule",
@@ -170,13 +170,13 @@ describe("a cluster with a site's own settings", () => {
     const watchers = (verb: string): Promise<string[]> =>
       Promise.all(MASTERS.map((master) => runOn(master, `systemctl ${verb} ha-kubernetes-node-labels`)));
     await watchers("stop");
-    await kubectlOnM1("delete", "node", "w3");
-    await runOn("w3", "systemctl restart kubelet");
-    assert.deepEqual(await eventually(30, () => marksOf("w3")), ["example.com/gpu=a100:NoExecute"]);
+    await kubectlOnM1("delete", "node", "w1");
+    await runOn("w1", "systemctl restart kubelet");
+    assert.deepEqual(await eventually(30, () => marksOf("w1")), ["example.com/gpu=a100:NoExecute"]);
     await watchers("start");
-    await eventually(20, async () => assert((await marksOf("w3")).includes(`${ROLE}=`)));
-    await kubectl("label", "node", "w3", `${ROLE}-`);
-    await eventually(20, async () => assert((await marksOf("w3")).includes(`${ROLE}=`)));
+    await eventually(20, async () => assert((await marksOf("w1")).includes(`${ROLE}=`)));
+    await kubectl("label", "node", "w1", `${ROLE}-`);
+    await eventually(20, async () => assert((await marksOf("w1")).includes(`${ROLE}=`)));
   });
 
   it("takes other OIDC settings by `up`, and without a prefix no group of Kubernetes' own", async () => {
