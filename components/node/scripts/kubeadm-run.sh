@@ -47,7 +47,8 @@ kubeadm_hopeless() {
     kubeadm_failed "$1" "the registry or its mirror lacks the image, wants a login, or has a private CA" \
       "correct registries or trustedCas in the config, then pulumi up again"
   elif grep -qF "$KUBELET_FAILS" <<<"$attempt_output"; then
-    kubeadm_failed "$1" "that error, or a setting of kubelet that this host can't meet" "on the host: journalctl -u kubelet -n 50"
+    kubeadm_failed "$1" "that error, or a value in section kubelet that this host can't meet" \
+      "on the host: journalctl -u kubelet -n 50; once the first control plane node is built, another value needs pulumi destroy"
   elif grep -qE "$CONFIG_REFUSED" <<<"$error"; then
     kubeadm_failed "$1" "a value in the stack's config" "correct it, then pulumi up again"
   elif grep -qF "$OTHER_CA" <<<"$error"; then

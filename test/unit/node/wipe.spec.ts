@@ -35,7 +35,7 @@ describe("the wipe of a node's pod network", () => {
         rm() { [[ $* = *" /etc/"* ]] || command rm "$@"; }
         node_wipe
         { ip route | cut -d' ' -f2-4; grep -o ' /run/calico[^ ]*' /proc/mounts || true; } >/var/left`,
-      shell: ["node/scripts/wipe.sh"],
+      shell: ["node/scripts/data-directories.sh", "node/scripts/wipe.sh"],
       files: nodeFiles(parseCluster(goodConfig({ network: { cni } }))),
     });
     host.write("/var/wipe.sh", script);

@@ -23,7 +23,7 @@ describe("the token of a worker's join", () => {
   const join = () =>
     host.run({
       phase: "node_admit() { :; }; worker_kubeadm_join || die 'it failed' 'a cause' 'a cure'",
-      shell: ["workers/scripts/worker.sh"],
+      shell: ["node/scripts/kubeadm-run.sh", "workers/scripts/worker.sh"],
       files: { "kubeadm-join.yaml": "", "kubeadm-token.yaml": "@token@" },
       variables: { ENDPOINT: "192.0.2.100:6443" },
     });
