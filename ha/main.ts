@@ -3,9 +3,11 @@ import { Command } from "commander";
 import { addAdopt } from "./adopt/adopt";
 import { addBackup } from "./backup/backup";
 import { addCharts } from "./charts/charts";
+import { addCheck } from "./check/check";
 import { messageOf } from "./shared/errors";
 import { addEtcd } from "./etcd/etcd";
 import { addHealth } from "./health/health";
+import { addInit } from "./init/init";
 import { addReboot } from "./reboot/reboot";
 import { addRepair } from "./repair/repair";
 import { addRestore } from "./restore/restore";
@@ -28,6 +30,8 @@ Examples:
   $ ha --stack prod etcd status`,
   );
 
+addInit(program);
+addCheck(program);
 addHealth(program);
 addEtcd(program);
 addBackup(program);

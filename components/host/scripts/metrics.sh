@@ -52,6 +52,11 @@ preflight_exporter() {
   fi
 }
 
+# note_exporter: notes that a new host has a node-exporter of its own, which is possible without monitoring. host_firewall leaves its port alone.
+note_exporter() {
+  [ -z "$(port_users 9100)" ] || : | put_file "$STATE_DIR/other-exporter" 0644
+}
+
 host_metrics_off() {
   # On a host with two scripts the metrics are those of the main role.
   [ "$OWN" = ha-kubernetes ] || return 0
