@@ -7,13 +7,14 @@ import { monitoringNamespace } from "./objects/namespace";
 import { objectOptions } from "./objects/objectOptions";
 import type { NamedSecrets } from "./objects/secrets";
 import { Samples } from "./samples";
+import { tolerationsOf } from "./spec/hosts/taints";
 import type { ScrapeTarget } from "./spec/scrapeTarget";
 import { anySample } from "./spec/services";
 import { databaseClass } from "./spec/storageClasses";
 import type { ClusterSpec } from "./spec/types";
 import { MONITORING_NAMESPACE } from "./spec/wellKnown";
 import { Storage } from "./storage";
-import { controlPlaneWorks } from "./spec/hosts/roles";
+import { controlPlaneWorks, workerNodes } from "./spec/hosts/roles";
 
 /** Arguments of {@link clusterServices}. */
 export interface ClusterServicesArgs {
@@ -48,7 +49,7 @@ export function clusterServices(
   const common = { secrets, controlPlaneWorks: controlPlaneWorks(cluster), after };
   const storage = new Storage(
     `${name}-storage`,
-    { ...common, storage: cluster.storage, cephChart, nfsChart },
+    { ...common, storage: cluster.storage, cephChart, nfsChart, tolerations: tolerationsOf(workerNodes(cluster)) },
     opts,
   );
   const afterStorage = [...after, ...storage.ready];
