@@ -1,3 +1,4 @@
+import { showValue } from "../../../components/spec/problems";
 import type { Setting } from "../site";
 
 /** Collects what is taken from another tool's file, and what is not. */
@@ -13,8 +14,13 @@ export class Carried {
 
   /** Takes a list item by item, so that one which the config refuses does not cost the others. */
   takeItems(from: string, path: string, items: readonly unknown[]): void {
-    for (const [i, value] of items.entries())
-      this.settings.push({ from: `item ${i + 1} of ${from}`, path: path.split("."), value, item: true });
+    for (const value of items)
+      this.settings.push({
+        from: `${showValue(value)} in ${from}`,
+        path: path.split("."),
+        value,
+        item: true,
+      });
   }
 
   leave(from: string, reason: string): void {

@@ -1,6 +1,6 @@
 import { isGroup } from "../../../components/spec/acceptedParts";
 import { parsePort, type Endpoint, type RoleName, type Site, type SiteHost, type SshTarget } from "../site";
-import { Carried, numberOf } from "./carried";
+import { Carried } from "./carried";
 import { commaList, Keys, textOf } from "./keys";
 
 type Document = Record<string, unknown>;
@@ -135,12 +135,8 @@ function readEndpoint(config: Keys, carried: Carried): Endpoint | undefined {
 
 function readConfig(config: Keys, carried: Carried): void {
   const network = "spec.network";
-  const cni = config.text(`${network}.provider`);
-  carried.takeCni(`${network}.provider`, cni);
+  carried.takeCni(`${network}.provider`, config.text(`${network}.provider`));
   carried.takeProxyMode(`${network}.kubeProxy.mode`, config.text(`${network}.kubeProxy.mode`));
-  const mtu = `${network}.${cni === "calico" ? "calico" : "kuberouter"}.mtu`;
-  // 0 stands for "detect it".
-  carried.take(mtu, "network.mtu", numberOf(config.text(mtu)) || undefined);
   for (const [from, to] of [
     [`${network}.podCIDR`, "network.podCidr"],
     [`${network}.serviceCIDR`, "network.serviceCidr"],

@@ -40,9 +40,8 @@ export function readSettings(keys: Keys, carried: Carried): void {
   // Kubespray's cluster_name is the default of the DNS domain, not a name.
   const clusterName = keys.text("cluster_name");
   carried.take("dns_domain", "network.dnsDomain", keys.text("dns_domain") ?? clusterName);
-  const cni = keys.text("kube_network_plugin");
-  carried.takeCni("kube_network_plugin", cni);
-  if (cni === "calico") carried.take("calico_mtu", "network.mtu", numberOf(keys.text("calico_mtu")));
+  // calico_mtu is not taken: it is the pods' MTU, and network.mtu that of the hosts.
+  carried.takeCni("kube_network_plugin", keys.text("kube_network_plugin"));
   carried.takeProxyMode("kube_proxy_mode", keys.text("kube_proxy_mode"));
   const sans = "supplementary_addresses_in_ssl_keys";
   carried.takeItems(sans, "controlPlane.extraSans", keys.list(sans));
@@ -54,7 +53,7 @@ export function readSettings(keys: Keys, carried: Carried): void {
     const from = `kube_kubeadm_${program}_extra_args`;
     if (isGroup(keys.peek(from))) carried.takeArguments(from, key, keys.get(from));
   }
-  if (keys.isOn("kube_oidc_auth")) carried.take("kube_oidc_*", "controlPlane.oidc", groupOf(keys, OIDC));
+  if (keys.isOn("kube_oidc_auth")) readOidc(keys, carried);
   carried.take("kubelet_max_pods", "kubelet.maxPods", numberOf(keys.text("kubelet_max_pods")));
   for (const owner of ["system", "kube"])
     if (keys.isOn(`${owner}_reserved`)) {
@@ -63,6 +62,18 @@ export function readSettings(keys: Keys, carried: Carried): void {
     }
   readProxy(keys, carried);
   readMirrors(keys, carried);
+}
+
+function readOidc(keys: Keys, carried: Carried): void {
+  const oidc = groupOf(keys, OIDC);
+  // The API server's flag spells "no prefix" as a dash.
+  if (oidc["usernamePrefix"] === "-") oidc["usernamePrefix"] = "";
+  carried.take("kube_oidc_*", "controlPlane.oidc", oidc);
+  if (oidc["usernamePrefix"] === undefined || oidc["groupsPrefix"] === undefined)
+    carried.leave(
+      "kube_oidc_*_prefix",
+      "the defaults differ; compare controlPlane.oidc with your role bindings",
+    );
 }
 
 function groupOf(keys: Keys, names: Readonly<Record<string, string>>): Record<string, string> {

@@ -86,7 +86,8 @@ describe("ha init --from", () => {
     for (const name of [
       "kube_version",
       "etcd-servers",
-      "no_proxy",
+      "not/a/name",
+      "kube_oidc_*_prefix",
       "login in https_proxy",
       "header",
       "nas",
