@@ -1,4 +1,6 @@
 import { createHash } from "node:crypto";
+import type { OidcSpec } from "../spec/oidc";
+import type { ClusterSpec } from "../spec/types";
 import { toYaml } from "../spec/yaml";
 import { TRUSTED_NAMESPACES } from "../spec/wellKnown";
 
@@ -13,6 +15,42 @@ export const AUTHENTICATION = toYaml({
   kind: "AuthenticationConfiguration",
   anonymous: { enabled: true, conditions: ["/livez", "/readyz", "/healthz"].map((path) => ({ path })) },
 });
+
+/**
+ * {@link AUTHENTICATION}, and the cluster's OIDC issuer if it has one.
+ *
+ * @see https://kubernetes.io/docs/reference/access-authn-authz/authentication/#using-authentication-configuration
+ */
+export function authenticationConfig({ controlPlane: { oidc }, trustedCas = [] }: ClusterSpec): string {
+  if (!oidc) return AUTHENTICATION;
+  // The API server has the host's CAs, public and private ones; `certificateAuthority` would take the public ones from it. It reads them
+  // only once, so another sum has to restart it.
+  const cas = `# trustedCas: ${createHash("sha256").update(trustedCas.join("")).digest("hex")}\n`;
+  return AUTHENTICATION + cas + toYaml({ jwt: [jwtAuthenticator(oidc)] });
+}
+
+function jwtAuthenticator(oidc: OidcSpec): object {
+  const { issuerUrl, clientId, usernameClaim, usernamePrefix, groupsClaim, groupsPrefix } = oidc;
+  return {
+    issuer: { url: issuerUrl, audiences: [clientId] },
+    claimValidationRules: Object.entries(oidc.requiredClaims ?? {}).map(([claim, requiredValue]) => ({
+      claim,
+      requiredValue,
+    })),
+    claimMappings: {
+      username: { claim: usernameClaim, prefix: usernamePrefix },
+      ...(groupsClaim !== undefined && { groups: { claim: groupsClaim, prefix: groupsPrefix } }),
+    },
+    // Without a prefix, whoever may name users or groups at the issuer could be a node or an administrator.
+    userValidationRules: [
+      {
+        expression:
+          "!user.username.startsWith('system:') && user.groups.all(group, !group.startsWith('system:') && !group.startsWith('kubeadm:'))",
+        message: "names that begin with system: or kubeadm: are reserved",
+      },
+    ],
+  };
+}
 
 /**
  * Pod Security for namespaces without labels of their own: enforces the level `baseline`, and warns of pods that break `restricted`.
