@@ -3,6 +3,7 @@ import { etcdEndpoints } from "../etcd/config";
 import { ETCD_IMAGE_REPOSITORY } from "../spec/artifacts";
 import type { ClusterSpec } from "../spec/types";
 import { API_SERVER_PORT, ETCD_METRICS_PORT } from "../spec/wellKnown";
+import { apiServerFlags } from "./flags";
 import { sharesApiPort } from "../spec/hosts/roles";
 
 const PKI = "/etc/kubernetes/pki";
@@ -117,7 +118,7 @@ function clusterConfig(cluster: ClusterSpec) {
     etcd: etcd(cluster),
     apiServer: {
       certSANs: [endpoint.address, endpoint.dnsName, ...controlPlane.extraSans, "127.0.0.1", "localhost"],
-      extraArgs: argumentList(apiServerArguments(cluster)),
+      extraArgs: argumentList({ ...apiServerArguments(cluster), ...apiServerFlags(controlPlane) }),
       extraVolumes: [
         { name: "ha", hostPath: API_FILES, mountPath: API_FILES, readOnly: true, pathType: "Directory" },
         {
@@ -136,6 +137,7 @@ function clusterConfig(cluster: ClusterSpec) {
         profiling: "false",
         "node-cidr-mask-size": String(network.nodeCidrMaskSize),
         "node-monitor-grace-period": `${controlPlane.nodeMonitorGraceSeconds}s`,
+        ...controlPlane.controllerManagerArgs,
       }),
     },
     scheduler: {
@@ -144,6 +146,7 @@ function clusterConfig(cluster: ClusterSpec) {
         ...COMPONENT_CERTIFICATE,
         "bind-address": "0.0.0.0",
         profiling: "false",
+        ...controlPlane.schedulerArgs,
       }),
       extraVolumes: [{ name: "pki", hostPath: PKI, mountPath: PKI, readOnly: true, pathType: "Directory" }],
     },
@@ -258,6 +261,9 @@ function kubeletConfig(cluster: ClusterSpec) {
     podPidsLimit: 4096,
     serializeImagePulls: false,
     maxParallelImagePulls: 4,
+    ...cluster.kubelet,
+    // Otherwise the kubelet would not evict at all for the signals that the config leaves out.
+    ...(cluster.kubelet?.evictionHard && { mergeDefaultEvictionSettings: true }),
   };
 }
 

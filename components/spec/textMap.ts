@@ -1,14 +1,11 @@
 import { z } from "zod";
 import type { ValueError } from "./problems";
 
-/** Keys of the operator's choice, each with a text; `check` judges each pair. Numbers and booleans count as the text that was typed. */
+/** Keys of the operator's choice, each with a text; `check` judges each pair. */
 export function textMap(
   check: (key: string, value: string) => ValueError | undefined,
 ): z.ZodType<Record<string, string>> {
-  const value = z
-    .union([z.string(), z.number(), z.boolean()], { error: "is not a text, a number, true or false" })
-    .transform(String);
-  return z.record(z.string(), value).superRefine((map, context) => {
+  return z.record(z.string(), z.string()).superRefine((map, context) => {
     for (const [key, text] of Object.entries<unknown>(map)) {
       // Any other value was refused above.
       const error = typeof text === "string" ? check(key, text) : undefined;

@@ -21,11 +21,9 @@ node_wipe() {
   wipe_mounts
   wipe_network
   [ "$(built_with network.cni)" != calico ] || wipe_calico
+  [ "$(built_with network.cni)" != none ] || wipe_own_network
   rm -rf /run/flannel /etc/modules-load.d/ha-kubernetes.conf /etc/tmpfiles.d/ha-kubernetes.conf /etc/sysctl.d/90-ha-kubernetes.conf
-  local folder
-  for folder in /var/lib/kubelet /var/lib/containerd /run/containerd; do
-    [ ! -d "$folder" ] || find "$folder" -xdev -mindepth 1 ! -path "$folder/lost+found*" -delete 2>/dev/null || true
-  done
+  wipe_data_directories
   [ -z "${LOCAL_PATH:-}" ] || wipe_local_volumes
   "${1:-true}"
   wipe_common
@@ -63,15 +61,6 @@ wipe_processes() {
       kill -9 "$pid" 2>/dev/null || true
     fi
   done
-}
-
-# wipe_mounts: unmounts the pods' volumes and network namespaces. Namespaces with other names are the operator's.
-wipe_mounts() {
-  local at
-  awk '$2 ~ "^/(var/lib/(kubelet|containerd)/|run/containerd/|run/netns/cni-)" { print $2 }' /proc/mounts | sort -r |
-    while read -r at; do
-      umount -l "$at" || true
-    done
 }
 
 # pod_links: prints this host's ends of the pods' interfaces.
@@ -114,6 +103,15 @@ wipe_calico() {
   while umount -l /run/calico/cgroup 2>/dev/null; do :; done
   rm -rf --one-file-system /run/calico /var/lib/calico /var/log/calico
   rmdir /run/nodeagent 2>/dev/null || true
+}
+
+# wipe_own_network: removes what the common pod networks leave that would misroute the pods of a later cluster. The rest ends with a reboot.
+wipe_own_network() {
+  local link
+  [ ! -d /var/lib/calico ] || wipe_calico
+  for link in cilium_host cilium_vxlan cilium_geneve flannel.1; do
+    ip link delete "$link" 2>/dev/null || true
+  done
 }
 
 # built_with SETTING: prints the value of a setting that a node can't change.
