@@ -22,7 +22,11 @@ wipe_mounts() {
   local directory at
   while read -r directory; do
     while read -r at; do umount -l "$at" || true; done < <(mounts_below "$directory")
-  done < <(data_directories && echo /run/netns)
+  done < <(data_directories)
+  # Namespaces with other names are the operator's.
+  for at in /run/netns/cni-*; do
+    [ ! -e "$at" ] || umount -l "$at" || true
+  done
 }
 
 # wipe_data_directories: empties them, except for what is still mounted there. `find -xdev` alone would enter a bind mount of the same disk,
