@@ -68,7 +68,14 @@ function handshake(
       if (level === "agent") agentProblem = message;
       else if (proven && level !== "client-timeout")
         reject(loginError(name, ssh, message, loginCause(privateKey !== undefined, agentProblem)));
-      else reject(unreachable(name, ssh, otherKey ? "it shows another host key than the config's" : message));
+      else
+        reject(
+          unreachable(
+            name,
+            ssh,
+            otherKey ? "host key mismatch: it shows another host key than the config's" : message,
+          ),
+        );
     };
     client.once("handshake", () => (proven = true));
     client.once("ready", () => resolve(client));
