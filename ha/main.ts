@@ -7,6 +7,7 @@ import { addCheck } from "./check/check";
 import { messageOf } from "./shared/errors";
 import { addEtcd } from "./etcd/etcd";
 import { addHealth } from "./health/health";
+import { addInit } from "./init/init";
 import { addReboot } from "./reboot/reboot";
 import { addRepair } from "./repair/repair";
 import { addRestore } from "./restore/restore";
@@ -29,6 +30,7 @@ Examples:
   $ ha --stack prod etcd status`,
   );
 
+addInit(program);
 addCheck(program);
 addHealth(program);
 addEtcd(program);

@@ -11,7 +11,7 @@ const pathOf = (file: string) => join(__dirname, "scripts", file);
 export const CHECK_SCRIPTS: readonly string[] = [
   DIRECT_SCRIPT,
   QUORUM_SCRIPT,
-  ...["cluster.sh", "hosts.sh", "workload.sh", "network.sh", "checks.sh"].map(pathOf),
+  ...["cluster.sh", "labels.sh", "hosts.sh", "workload.sh", "network.sh", "checks.sh"].map(pathOf),
 ];
 
 /**

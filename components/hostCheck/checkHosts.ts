@@ -71,7 +71,11 @@ async function checkHost(
       const { command, input } = hostCheckCommand(cluster, host);
       outputs.push(await inTime(remote.run(command, { input })));
     }
-    return readReport(name, outputs, askedAt);
+    const report = readReport(name, outputs, askedAt);
+    return await remote.checkSftp().then(
+      () => report,
+      (error: unknown) => ({ ...report, problems: [...report.problems, failure(remote.host, error)] }),
+    );
   } catch (error) {
     if (!(error instanceof UnreachableError && BOOTING.test(error.message) && Date.now() < until))
       return { name, problems: [failure(remote.host, error)] };

@@ -3,6 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { HostGroup, scriptOfRole } from "../host";
 import { proxySecrets, type GivenSecrets } from "../host/egress";
 import { workerJoinConfig, workerTokenConfig } from "../controlplane/kubeadm";
+import { taintParameters } from "../node/configuredLabels";
 import { nodeFiles } from "../node/files";
 import { nodeLabels } from "../node/labels";
 import { stageSecrets } from "../node/registries";
@@ -67,7 +68,7 @@ export class Workers extends HostGroup {
       formerNames: { stage: "prepare", apply: "join" },
       stage: () => ({ parameters: { cluster: pki.clusterId }, secrets: stageSecrets(cluster, args.secrets) }),
       apply: (host) => ({
-        parameters: { labels: nodeLabels(host) },
+        parameters: { labels: nodeLabels(host), ...taintParameters(host) },
         secrets: {
           "/run/ha-kubernetes-join/ca.crt": pki.clusterCa.trusted,
           "/run/ha-kubernetes-join/joiner.crt": pki.joiner.certPem,

@@ -31,7 +31,8 @@ node_stage() {
   step "registries" node_registries
   step "images" node_images
   # After a boot kube-router has no routes to other nodes yet. It writes this file again when it has them, and pods start then.
-  echo 'r! /etc/cni/net.d/10-kuberouter.conflist' | put_file /etc/tmpfiles.d/ha-kubernetes.conf 0644
+  [ "$(built_with network.cni)" = none ] ||
+    echo 'r! /etc/cni/net.d/10-kuberouter.conflist' | put_file /etc/tmpfiles.d/ha-kubernetes.conf 0644
 }
 
 # swap_off: switches swap off, as the kubelet refuses to run with it.
@@ -110,11 +111,6 @@ node_reports() {
 node_status() {
   kubectl --kubeconfig /etc/kubernetes/kubelet.conf get node "${param[host]}" \
     -o "jsonpath={range .status.conditions[?(@.type==\"Ready\")]}$1{end}"
-}
-
-# kubeadm_error: prints the last error of kubeadm in the log of phase `apply`.
-kubeadm_error() {
-  grep -E '^error|\[ERROR' "$LOG_DIR/apply.log" | tail -n 1 | cut -c1-300
 }
 
 # node_unchanged: ends with an error if the config changes a setting that a living node can't change. The node's values are in the file

@@ -58,6 +58,25 @@ describe("a node's settings", () => {
     assert.deepEqual([await score(false), await score(true)], ["", "OOMScoreAdjust=-999\n"]);
   });
 
+  it("restart containerd for a proxy, another password and CAs, and else not", async () => {
+    const restarts = async (change: string): Promise<number> => {
+      const before = host.calls("systemctl").length;
+      await run(`install_tar() { :; }; install_binary() { :; }
+        for name in containerd runc; do : | put_file "$STATE_DIR/installed/$name" 0644; done
+        ${change}
+        node_containerd`);
+      return host
+        .calls("systemctl")
+        .slice(before)
+        .filter((call) => call.startsWith("restart")).length;
+    };
+    const proxy = (word: string): string => `echo http_proxy=${word} | put_file "$PROXY_FILE" 0600`;
+    const changes = ["", "", proxy("a"), "", proxy("b"), 'echo ca >"$TRUSTED_CAS"', 'rm "$PROXY_FILE"'];
+    const seen: number[] = [];
+    for (const change of changes) seen.push(await restarts(change));
+    assert.deepEqual(seen, [1, 0, 1, 0, 1, 1, 1]);
+  });
+
   it("keep the operator's own hosts.toml while its registry is in the config, and leave others alone", async () => {
     const at = (name: string): string => `/etc/containerd/certs.d/${name}/hosts.toml`;
     const show = "node_registries; cd /etc/containerd/certs.d; grep -r . --include hosts.toml | sort; ls";
