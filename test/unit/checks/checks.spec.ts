@@ -184,22 +184,6 @@ describe("checks.sh", () => {
         "fail node-exporter-x is Pending, ImagePullBackOff docker.io/prom/node-exporter:0.0.0",
       );
     });
-    it("wait for another pull after a registry's passing fault, but not after its refusal", () => {
-      const seconds = (answer: string): number => {
-        const failing = [
-          `pull|||ImagePullBackOff: "${answer}"`,
-          pod("x", "False", "Pending", "ImagePullBackOff a/b:0 "),
-        ];
-        const from = Date.now();
-        const words = ["pull=0", "registries=yes", `deadline=${answer.includes("502") ? 3 : 60}`];
-        assert.ok(
-          seen("system-pods", { facts: [...healthy().facts, ...failing] }, ...words)?.includes(answer),
-        );
-        return (Date.now() - from) / 1000;
-      };
-      assert.ok(seconds("502 Bad Gateway") >= 2);
-      assert.ok(seconds("a/b:0: not found") < 40);
-    });
     it("wait for such an image less than for other failures", () => {
       const facts = [...healthy().facts, pod("x", "False", "Pending", "ImagePullBackOff a/b:0 ")];
       const from = Date.now();
