@@ -45,7 +45,10 @@ function outline(script: string): string {
   const sources = readdirSync(COMPONENTS, { recursive: true, encoding: "utf8" })
     .filter((file) => file.endsWith(".sh"))
     .map((file) => ({ file, body: withoutHeader(readFileSync(join(COMPONENTS, file), "utf8")) }));
-  return sources.reduce((text, { file, body }) => text.replace(body, () => `<components/${file}>`), script);
+  return sources.reduce(
+    (text, { file, body }) => text.replaceAll(body, () => `<components/${file}>`),
+    script,
+  );
 }
 
 async function outlineOf(role: RoleName, from = external): Promise<string> {

@@ -85,12 +85,12 @@ refusal() {
     cause="the keys of etcd.backup.s3 are wrong, or may not use the bucket"
     next="set them again by pulumi config set --secret, then: pulumi up"
     ;;
-  *proxyconnect* | *'Proxy Authentication'*)
+  *proxyconnect* | *'Proxy Authentication'* | *'": Unauthorized'*)
     cause="the proxy is down, or refuses the login of proxy.user"
     next="correct proxy in the config, or add the store to proxy.noProxy; then: pulumi up"
     ;;
   *x509*)
-    cause="its certificate is of another CA than etcd.backup.s3.caCert, or of another name"
+    cause="its certificate is of another CA than etcd.backup.s3.caCert and trustedCas, or of another name"
     next="write the right CA into the config, then: pulumi up"
     ;;
   # SFTP has no error code of its own for a full disk.
