@@ -49,7 +49,13 @@ export function clusterServices(
   const common = { secrets, controlPlaneWorks: controlPlaneWorks(cluster), after };
   const storage = new Storage(
     `${name}-storage`,
-    { ...common, storage: cluster.storage, cephChart, nfsChart, tolerations: tolerationsOf(workerNodes(cluster)) },
+    {
+      ...common,
+      storage: cluster.storage,
+      cephChart,
+      nfsChart,
+      tolerations: tolerationsOf(workerNodes(cluster)),
+    },
     opts,
   );
   const afterStorage = [...after, ...storage.ready];

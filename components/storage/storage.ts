@@ -34,7 +34,15 @@ export class Storage extends pulumi.ComponentResource {
 
   constructor(name: string, args: StorageArgs, opts?: pulumi.ComponentResourceOptions) {
     super("ha-kubernetes:index:Storage", name, {}, opts);
-    const { storage, secrets, cephChart, nfsChart, controlPlaneWorks = false, after = [], tolerations = [] } = args;
+    const {
+      storage,
+      secrets,
+      cephChart,
+      nfsChart,
+      controlPlaneWorks = false,
+      after = [],
+      tolerations = [],
+    } = args;
     const child = objectOptions(this, opts);
     this.ready = [
       ...(storage.ceph

@@ -88,7 +88,12 @@ function* workerLabel({ hosts }: ClusterConfig): Generator<RuleProblem> {
   const label = "node-role.kubernetes.io/worker";
   for (const [i, { labels, role }] of hosts.entries())
     if (labels?.[label] !== undefined && role.includes("master"))
-      yield error(`hosts[${i}].labels`, label, "follows from a control plane node's roles", "delete it, and write role: [control-plane, worker]");
+      yield error(
+        `hosts[${i}].labels`,
+        label,
+        "follows from a control plane node's roles",
+        "delete it, and write role: [control-plane, worker]",
+      );
 }
 
 /** The API takes one taint for each key and effect. */

@@ -43,7 +43,12 @@ describe("the first master, before it begins a cluster", () => {
     );
     const { status, stderr } = await host.run({
       phase: "lease_renew() { :; }; cluster_objects() { :; }; rm() { :; }; master_init",
-      shell: ["node/scripts/node.sh", "node/scripts/kubeadm-run.sh", "controlplane/scripts/kubeadm.sh", "controlplane/scripts/master.sh"],
+      shell: [
+        "node/scripts/node.sh",
+        "node/scripts/kubeadm-run.sh",
+        "controlplane/scripts/kubeadm.sh",
+        "controlplane/scripts/master.sh",
+      ],
     });
     assert.equal(status, 0, stderr);
   });
@@ -189,7 +194,11 @@ describe("a master that joins", () => {
       host.fake("kubectl", `exit ${restarts}`);
       const { status, stderr } = await host.run({
         phase: "kubeadm_join() { :; }; master_join",
-        shell: ["node/scripts/kubeadm-run.sh", "controlplane/scripts/kubeadm.sh", "controlplane/scripts/master.sh"],
+        shell: [
+          "node/scripts/kubeadm-run.sh",
+          "controlplane/scripts/kubeadm.sh",
+          "controlplane/scripts/master.sh",
+        ],
         variables: { ENDPOINT: "192.0.2.100:6443", ETCD_ENDPOINTS: EXTERNAL },
       });
       assert.equal(status, 0, stderr);

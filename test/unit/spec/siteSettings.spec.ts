@@ -13,7 +13,11 @@ const flags = (apiServerArgs: object): unknown => goodConfig({ controlPlane: { a
 const OIDC = { issuerUrl: "https://sso.example.com/", clientId: "kubernetes" };
 const PEER = { address: "192.168.10.1", asn: 65_000 };
 const TAINTED = { taints: ["gpu:NoSchedule"] };
-const ALL_TAINTED = withHost("worker-3", TAINTED, withHost("worker-2", TAINTED, withHost("worker-1", TAINTED)));
+const ALL_TAINTED = withHost(
+  "worker-3",
+  TAINTED,
+  withHost("worker-2", TAINTED, withHost("worker-1", TAINTED)),
+);
 
 const REFUSED: [config: unknown, problem: RegExp][] = [
   [worker({ labels: { "a/b/c": "x" } }), /labels.*a\/b\/c.*key/],
@@ -24,7 +28,10 @@ const REFUSED: [config: unknown, problem: RegExp][] = [
   [worker({ taints: ["a=1:NoSchedule", "a=2:NoSchedule"] }), /taints\[1\].*repeats/],
   [worker({ taints: ["node.kubernetes.io/not-ready:NoExecute"] }), /Kubernetes manages/],
   [withHost("lb-1", { labels: { a: "b" } }), /no Kubernetes node/],
-  [withHost("master-1", { labels: { "node-role.kubernetes.io/worker": "" } }), /role: \[control-plane, worker\]/],
+  [
+    withHost("master-1", { labels: { "node-role.kubernetes.io/worker": "" } }),
+    /role: \[control-plane, worker\]/,
+  ],
   [ALL_TAINTED, /every worker/],
   [flags({ "etcd-servers": "x" }), /--etcd-servers, which the package owns/],
   [flags({ etcd_servers: "x" }), /write etcd-servers/],
@@ -101,7 +108,10 @@ describe("the kubelets' reservations", () => {
   });
 
   it("are warned of in each run if such a cluster's config gets them, as are flags", () => {
-    const config = goodConfig({ kubelet: { kubeReserved: { cpu: 1 } }, controlPlane: { schedulerArgs: { v: 2 } } });
+    const config = goodConfig({
+      kubelet: { kubeReserved: { cpu: 1 } },
+      controlPlane: { schedulerArgs: { v: 2 } },
+    });
     for (const record of [EARLIER, next(EARLIER, config)]) {
       const paths = parseCluster(config, { builtWith: record }).warnings.map(({ path }) => path);
       assert.deepEqual(paths, ["controlPlane.schedulerArgs", "kubelet.kubeReserved"]);

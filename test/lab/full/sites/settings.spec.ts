@@ -125,9 +125,7 @@ describe("a cluster with a site's own settings", () => {
   });
 
   it("gives pods the MTU, and the router a route to each node's pods", async () => {
-    const mtus = await Promise.all(
-      MASTERS.map((host) => runOn(host, "ip -o link show master kube-bridge")),
-    );
+    const mtus = await Promise.all(MASTERS.map((host) => runOn(host, "ip -o link show master kube-bridge")));
     assert.deepEqual(new Set(mtus.join("").match(/mtu \d+/g)), new Set(["mtu 1400"]));
     const networks = (await kubectl("get", "nodes", "-o", "jsonpath={.items[*].spec.podCIDR}")).split(" ");
     await eventually(30, async () => assert.deepEqual((await router.routes()).sort(), networks.sort()));
