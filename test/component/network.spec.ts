@@ -184,6 +184,19 @@ describe("Network with Calico", () => {
     );
   });
 
+  it("makes an object for each BGP peer, and one for the nodes' AS number", async () => {
+    await mock(false);
+    writeFileSync(path, "chart");
+    const calicoChart = { path, sha256: createHash("sha256").update("chart").digest("hex") };
+    const plain = cluster("calico");
+    const bgp = { asn: 64_600, peers: [{ address: "192.168.10.1", asn: 65_000 }] };
+    const resources = await build({ cluster: { ...plain, network: { ...plain.network, bgp } }, calicoChart });
+    assert.deepEqual([...resources.keys()].filter((key) => key.includes("BGP")).sort(), [
+      "kubernetes:crd.projectcalico.org/v1:BGPConfiguration demo-network-bgp-default",
+      "kubernetes:crd.projectcalico.org/v1:BGPPeer demo-network-bgp-peer-192-168-10-1",
+    ]);
+  });
+
   it("fails in `up` without the chart, or with a changed one", async () => {
     await mock(false);
     const make = () => build({ cluster: cluster("calico"), calicoChart: { path, sha256: "0".repeat(64) } });

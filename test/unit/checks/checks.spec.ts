@@ -211,6 +211,11 @@ describe("checks.sh", () => {
       assert.equal(withSet("2|0|2"), "fail statefulset/a has 0 of 1");
       assert.equal(withSet("1|1|1"), "fail a-1 is Pending");
     });
+    it("count no tainted worker as a place for a set's pods", () => {
+      const facts = [...healthy().facts, "set|monitoring|statefulset/a|1|0|1||separate"];
+      assert.match(fast("system-pods", { facts }) ?? "", /^fail/);
+      assert.match(fast("system-pods", { facts }, "tainted=w1") ?? "", /^warn too few workers/);
+    });
     it("fail if a set has outdated pods", () => {
       assert.equal(
         withLine("set|kube-system|deployment/coredns|2|2|1|"),

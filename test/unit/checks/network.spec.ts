@@ -41,6 +41,9 @@ describe("checks.sh, of the network", () => {
   it("fails if a denied connection works", () => {
     assert.equal(seen("network-policy", { exec: "" }), "fail a connection that a policy denies goes through");
   });
+  it("only warns if the operator's own network enforces no policy", () => {
+    assert.match(seen("network-policy", { exec: "" }, "policies=optional") ?? "", /^warn/);
+  });
   it("fails if an allowed connection does not work", () => {
     assert.equal(
       seen("network-policy", { refused: ["m2 10.244.2.9"] }),

@@ -116,6 +116,20 @@ describe("the wait for the pod network, with a real API server", () => {
     assert.match(await failure(), /w1 has no pod of it: violates PodSecurity/);
   });
 
+  it("waits for the operator's own network until the nodes are Ready, and says what keeps it", async () => {
+    const own = ["network=", "apps="];
+    cluster.add("w1", "False");
+    assert.match(await failure(...own), /your own pod network.*on w1.*installs no pod network/);
+    cluster.api.addPod("agent", "w1", {}, { hostNetwork: true });
+    const state = waiting("ImagePullBackOff");
+    const container = { name: "pod", image: "pod", imageID: "", restartCount: 0, ready: false, state };
+    cluster.setStatus("pod/agent", { containerStatuses: [container] });
+    assert.match(await failure(...own), /your own pod network.*pod agent on w1: ImagePullBackOff/);
+    cluster.setStatus("node/w1", { conditions: [{ type: "Ready", status: "True" }] });
+    const { status, stderr } = await wait(...own);
+    assert.equal(status, 0, stderr);
+  });
+
   it("names the node's own fault if the pod is ready", async () => {
     cluster.add("w1");
     cluster.setStatus("node/w1", {

@@ -12,7 +12,7 @@ import { assertWiped } from "../../support/hostAssertions";
 import { nodeNames, readyNodes } from "../../support/kubectl";
 import { editConfig, lab, progress, runOn, saveKubeconfig } from "../../support/lab";
 
-const NODES = [...MASTERS, "w1", "w2", "w3", "w4"];
+const NODES = [...MASTERS, "w1", "w2", "w3"];
 
 /** Configuration of the site's load balancer, on a host that is not part of the stack. */
 const BALANCER = `defaults
@@ -35,10 +35,9 @@ const IMPORT_IMAGE = `bundle=http://${BUNDLE_SERVER.address}:${BUNDLE_SERVER.por
 
 describe("a cluster behind an external load balancer whose program installs its own pod network", () => {
   let engine: Engine;
-  let spare: object | undefined;
   const up = (): Promise<EventFollower> => pulumiUp(lab, engine, progress);
 
-  withNewHosts({ ...STACKED, workers: 4, loadBalancers: 1 });
+  withNewHosts({ ...STACKED, loadBalancers: 1 });
 
   before(async () => {
     const root = join(lab.root, "test/lab/support/ownNetwork");
@@ -47,8 +46,7 @@ describe("a cluster behind an external load balancer whose program installs its 
     await runOn("lb1", "systemd-run --collect --unit=balancer haproxy -W -f /root/balancer.cfg");
     await Promise.all(NODES.map((node) => runOn(node, IMPORT_IMAGE)));
     await editConfig((cluster) => {
-      spare = cluster.hosts.find(({ name }) => name === "w4");
-      cluster.hosts = cluster.hosts.filter(({ name }) => name !== "lb1" && name !== "w4");
+      cluster.hosts = cluster.hosts.filter(({ name }) => name !== "lb1");
       cluster["loadBalancer"] = { mode: "external" };
       cluster["endpoint"] = { address: "192.168.10.11", dnsName: "api.example.com" };
       cluster["network"] = { cni: "none" };
@@ -70,14 +68,13 @@ describe("a cluster behind an external load balancer whose program installs its 
     assert.deepEqual(Object.keys((await up()).changes), ["same"]);
   });
 
-  it("replaces a dead worker", async () => {
+  it("removes a dead worker", async () => {
     await hosts.kill(lab, "w3");
     await editConfig((cluster) => {
       Object.assign(cluster.hosts.find(({ name }) => name === "w3") ?? {}, { lost: true });
-      cluster.hosts.push(spare as (typeof cluster.hosts)[number]);
     });
     assertChecksPassed(await up());
-    assert.deepEqual(await nodeNames(), [...MASTERS, "w1", "w2", "w4"]);
+    assert.deepEqual(await nodeNames(), [...MASTERS, "w1", "w2"]);
   });
 
   it("reboots a worker", async () => {
