@@ -113,7 +113,7 @@ no_pod_failed() {
     die "$2: $node is not Ready: $words" \
       "the program installs no pod network, or lets it depend on the whole cluster, or its pods don't tolerate the nodes' taints" \
       "install it with the cluster's provider and without dependsOn (docs/networks.md), then pulumi up again"
-  elif grep -q "^reached ${param[network]#*/} $node " <<<"$1"; then
+  elif grep -qF "reached ${param[network]#*/} $node " <<<"$1"; then
     words=$(network_kubectl get node "$node" -o 'jsonpath={.status.conditions[?(@.type=="Ready")].message}') || true
     die "$2: its pod runs, but $node is not Ready: $words" "that error" "kubectl describe node $node; on that host: journalctl -u kubelet -n 50"
   fi

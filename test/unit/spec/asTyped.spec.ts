@@ -34,6 +34,8 @@ const PLAIN: [path: string, typed: unknown, clean: unknown][] = [
   ["hosts.2.ssh.hostKey", `m1,192.168.10.101 ${KEY} root@m1`, KEY],
   ["hosts.2.ssh.hostKey", `|1|c2FsdA==|aGFzaA== ${KEY}`, KEY],
   ["hosts.2.ssh.hostKey", `# m1:22 SSH-2.0\r\n[m1]:22 ssh-rsa AAAA\r\n[m1]:22 ${KEY}\r\n`, KEY],
+  ["hosts.8.labels.gpu", true, "true"],
+  ["kubelet.systemReserved.cpu", 0.5, "0.5"],
   ["ssh.port", "22", 22],
   ["architecture", "x86_64", "amd64"],
   ["network.encapsulation", "vxlan", "VXLAN"],
@@ -69,6 +71,7 @@ const ADVISED: [path: string, typed: unknown, advised: string][] = [
   ["hosts.2.address", "192.168.10.101/24", "192.168.10.101"],
   ["hosts.2.name", "cp_1.corp.example", "cp-1.corp.example"],
   ["hosts.2.name", `cp-1.${"a".repeat(59)}`, "cp-1"],
+  ["hosts.8.labels.version", 1.3, "1.3"],
   ["hosts.8.rack", 1.5, "1.5"],
   ["monitoring.receivers.email.from", "Ops <ops@example.com>", "ops@example.com"],
 ];
