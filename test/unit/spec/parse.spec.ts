@@ -95,6 +95,10 @@ describe("parseCluster", () => {
           primary: "mysql-0",
         },
       },
+      kubelet: {
+        systemReserved: { cpu: "50m", memory: "256Mi" },
+        kubeReserved: { cpu: "50m", memory: "256Mi" },
+      },
       ignorePreflightErrors: [],
       caFingerprints: {},
       living: false,
