@@ -86,7 +86,7 @@ export function clusterServices(
       )
     : undefined;
   const logStack = logs.enabled ? new Logs(`${name}-logs`, { ...stackArgs, logs }, opts) : undefined;
-  const workloadBackup = backup && new WorkloadBackup(`${name}-backup`, { ...common, backup }, opts);
+  const workloadBackup = backup && new WorkloadBackup(`${name}-backup`, { ...common, backup, cluster }, opts);
   const samplesStack = anySample(samples)
     ? new Samples(
         `${name}-sample`,

@@ -4,11 +4,17 @@ import { createInterface } from "node:readline";
 import type { Client, ClientChannel } from "ssh2";
 import type { HostSpec } from "../spec/types";
 import { AdvisedError } from "./advisedError";
+import { DIRECT_SCRIPT } from "./directScript";
 import { MARK, WithoutGreeting } from "./greeting";
 import { shellQuote } from "./quote";
+import { shellFile } from "./script";
+import { withoutHeader } from "./shellHeader";
 import { logIn, LoginError, sshCommand, UnreachableError } from "./sshLogin";
 
 export { LoginError, UnreachableError };
+
+/** Begins every command: all of them talk to the cluster, never through the host's proxy. */
+const DIRECT = withoutHeader(shellFile(DIRECT_SCRIPT)).replaceAll(/^ *#.*\n/gm, "");
 
 /** A command on a host failed. */
 export class RemoteError extends AdvisedError {
@@ -55,7 +61,7 @@ export class Remote {
     const client = await this.client();
     const root = this.host.ssh.user === "root" ? "" : "sudo -n ";
     return new Promise((resolve, reject) =>
-      client.exec(`echo ${MARK}; ${root}bash -c ${shellQuote(command)}`, (error, channel) => {
+      client.exec(`echo ${MARK}; ${root}bash -c ${shellQuote(`${DIRECT}\n${command}`)}`, (error, channel) => {
         if (error) reject(new RemoteError(this.host.name, undefined, error.message));
         else this.transfer(channel, options).then(resolve, reject);
       }),

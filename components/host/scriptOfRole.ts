@@ -4,6 +4,7 @@ import { artifactBase, artifactManifest } from "../spec/artifacts";
 import { controlPlaneWorks } from "../spec/hosts/roles";
 import { FORMAT } from "../spec/record/record";
 import type { ClusterSpec, Role } from "../spec/types";
+import { egressFiles } from "./egress";
 import { firewallPath } from "./firewall";
 import { metricsFiles } from "./metrics";
 import { RoleScript } from "./roleScript";
@@ -30,6 +31,8 @@ const COMMON = [
   "originals.sh",
   "tenants.sh",
   "preflight.sh",
+  "outbound.sh",
+  "egress.sh",
   "artifacts.sh",
   "packages.sh",
   "firewall.sh",
@@ -71,6 +74,7 @@ export function partsOfRole(cluster: ClusterSpec, args: RoleArgs): ScriptParts {
         .map(({ name, path, sha256, members }) => [name, path, sha256 ?? "-", ...members].join(" "))
         .join("\n"),
       images: [...new Set(roles.flatMap((role) => manifest.images[role]))].join("\n"),
+      ...egressFiles(cluster),
       ...(args.secondRole !== true && metricsFiles(cluster, args.role)),
       ...args.files,
     },

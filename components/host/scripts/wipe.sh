@@ -6,6 +6,7 @@ wipe_common() {
   host_metrics_off
   host_firewall_off
   put_back_all
+  host_egress_off
   # The script goes with the notes: run again without them, it would delete the originals that are back in place.
   rm -rf "$0" "$STATE_DIR" "$CACHE" "$LOG_DIR" "$KUBECACHEDIR"
   # The oldest master also has the scripts of the cluster's checks and of the removal of hosts.
