@@ -54,7 +54,10 @@ export = async (): Promise<ClusterOutputs> => {
       { name: "KUBE_ROUTER_CNI_CONF_FILE", value: "/run/own.conflist" },
     ],
     securityContext: { privileged: true },
-    volumeMounts: [{ name: "cni", mountPath: "/etc/cni/net.d" }],
+    volumeMounts: [
+      { name: "cni", mountPath: "/etc/cni/net.d" },
+      { name: "run", mountPath: "/run" },
+    ],
   };
   const pod = {
     serviceAccountName: name,
@@ -62,7 +65,10 @@ export = async (): Promise<ClusterOutputs> => {
     hostNetwork: true,
     tolerations: [{ operator: "Exists" }],
     containers: [container],
-    volumes: [{ name: "cni", hostPath: { path: "/etc/cni/net.d", type: "DirectoryOrCreate" } }],
+    volumes: [
+      { name: "cni", hostPath: { path: "/etc/cni/net.d", type: "DirectoryOrCreate" } },
+      { name: "run", emptyDir: {} },
+    ],
   };
   new apps.v1.DaemonSet(
     name,
