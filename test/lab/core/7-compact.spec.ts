@@ -1,9 +1,8 @@
-import { strict as assert } from "node:assert";
 import * as hosts from "../../../lab/hosts/hosts";
 import { assertChecksPassed } from "../support/checks";
 import { COMPACT, withNewHosts } from "../support/cluster";
 import { destroyAndCheck } from "../support/destroy";
-import { health } from "../support/ha";
+import { assertNothingBroken } from "../support/ha";
 import { assertHosts } from "../support/hostAssertions";
 import { addHost, setLost } from "../support/hostLines";
 import { kubectl } from "../support/kubectl";
@@ -28,15 +27,7 @@ describe("a cluster of three hosts with all roles and stacked etcd", () => {
     await eventually(60, () => assertHosts(new Set(["m2", "m3", "m4"])));
   });
 
-  it("has nothing broken afterwards, according to `ha health`", () =>
-    eventually(120, async () => {
-      const { findings } = await health();
-      // The hosts share the machine's disk, which may be full for other reasons.
-      assert.deepEqual(
-        findings.filter(({ verdict, check }) => verdict === "fail" && check !== "disks"),
-        [],
-      );
-    }));
+  it("has nothing broken afterwards, according to `ha health`", () => assertNothingBroken());
 
   it("leaves the hosts like new when it is destroyed", () => destroyAndCheck());
 });

@@ -6,7 +6,7 @@ import { runOn } from "./lab";
 
 /** Fails unless an `up` has run the cluster's checks without a failure; returns the names of the checks. */
 export function assertChecksPassed({ steps }: EventFollower): string[] {
-  const output = steps.find(({ name }) => name === "lab-checks-master-check")?.parts ?? "";
+  const output = steps.find(({ name }) => name.endsWith("-checks-master-check"))?.parts ?? "";
   const findings = parseFindings(output);
   assert.notEqual(verdictOf(findings), "fail", output || "the checks did not run");
   return findings.map(({ check }) => check);

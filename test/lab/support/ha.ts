@@ -1,7 +1,9 @@
+import { strict as assert } from "node:assert";
 import { spawn, type ChildProcess } from "node:child_process";
 import type { Cause } from "../../../ha/health/causes";
 import { haCommand } from "../../../lab/hostCommands";
 import { lab } from "./lab";
+import { eventually } from "./timeouts";
 
 /** A running command `ha`. */
 export interface HaRun {
@@ -49,4 +51,13 @@ export async function health(): Promise<{ code: number | null; findings: Cause[]
   const { code, stdout, output } = await ha("health", "--json");
   if (stdout === "") throw new Error(`ha health printed no findings, but: ${output}`);
   return { code, findings: (JSON.parse(stdout) as { findings: Cause[] }).findings };
+}
+
+/** Fails unless `ha health` soon finds nothing broken. */
+export function assertNothingBroken(): Promise<void> {
+  return eventually(120, async () => {
+    // The hosts share the machine's disk, which may be full for other reasons.
+    const broken = (await health()).findings.filter(({ verdict, check }) => verdict === "fail" && check !== "disks");
+    assert.deepEqual(broken, []);
+  });
 }
