@@ -13,7 +13,7 @@ export interface ClusterFacts {
   readonly voters?: readonly Voter[];
   /** Nodes that were asked for. */
   readonly nodes: readonly NodeFacts[];
-  /** Whether the load balancer that was asked for accepts connections. */
+  /** Whether one of the load balancers that were asked for accepts connections. */
   readonly balancerAnswers?: boolean;
   /** Why facts are missing. */
   readonly problem?: string;
@@ -36,8 +36,8 @@ export interface AskedHosts {
   readonly members: readonly HostSpec[];
   /** Names of the nodes whose pods are counted. */
   readonly nodes: readonly string[];
-  /** Load balancer that has to serve alone. */
-  readonly balancer?: HostSpec | undefined;
+  /** Load balancers of which one has to serve, each with a port on which HAProxy listens at the host's address. */
+  readonly balancers?: readonly { readonly address: string; readonly port: number }[];
 }
 
 /** Milliseconds until a master has accepted the ssh key, and until all facts are read. Previews in CI often can't reach any host. */
@@ -49,16 +49,14 @@ const SHELL = ["../etcd/scripts/members.sh", "scripts/drain.sh", "scripts/previe
 /**
  * Reads the state of a cluster on the first of its masters that answers by ssh. Does not throw: `problem` tells why facts are missing.
  *
- * @param port port of the API on the load balancer
  * @param key promise of the private ssh key; undefined: the ssh agent of SSH_AUTH_SOCK
  */
 export async function readFacts(
   masters: readonly HostSpec[],
-  { members, nodes, balancer }: AskedHosts,
-  port: number,
+  { members, nodes, balancers = [] }: AskedHosts,
   key: Promise<string | undefined>,
 ): Promise<ClusterFacts> {
-  if (members.length + nodes.length === 0 && !balancer) return { nodes: [] };
+  if (members.length + nodes.length + balancers.length === 0) return { nodes: [] };
   let text = "";
   const output = new Writable({
     write(chunk: Buffer, _, next) {
@@ -69,8 +67,12 @@ export async function readFacts(
   const remotes: Remote[] = [];
   const read = async () => {
     const master = await answeringMaster(masters, await key, remotes);
-    const lists = [members.map(({ address }) => address), nodes].map((list) => shellQuote(list.join(",")));
-    const call = `preview_facts ${lists.join(" ")} ${balancer?.address ?? "''"} ${port}\n`;
+    const lists = [
+      members.map(({ address }) => address),
+      nodes,
+      balancers.map(({ address, port }) => `${address}/${port}`),
+    ].map((list) => shellQuote(list.join(",")));
+    const call = `preview_facts ${lists.join(" ")}\n`;
     const input = [...SHELL.map((file) => shellFile(join(__dirname, file))), call].join("\n");
     await master.run("bash", { input, output });
   };

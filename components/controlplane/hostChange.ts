@@ -31,13 +31,10 @@ export function leavingNodes({ leaving }: HostChange): string[] {
   return names(leaving.filter(({ role }) => role === "master" || role === "worker"));
 }
 
-/** The load balancer on which the API depends while the other one leaves; undefined if none leaves. */
-export function remainingBalancer(
-  cluster: ClusterSpec,
-  { joining, leaving }: HostChange,
-): HostSpec | undefined {
-  if (!leaving.some((host) => hasRole(host, "loadbalancer"))) return undefined;
-  return cluster.hosts.loadBalancers.find(({ name }) => !names(joining).includes(name));
+/** The load balancers on which the API depends while another one leaves; none if none leaves. */
+export function remainingBalancers(cluster: ClusterSpec, { joining, leaving }: HostChange): HostSpec[] {
+  if (!leaving.some((host) => hasRole(host, "loadbalancer"))) return [];
+  return cluster.hosts.loadBalancers.filter(({ name }) => !names(joining).includes(name));
 }
 
 /** Those of the hosts that have a member of etcd. */
@@ -64,11 +61,11 @@ export function priceOf(
   const members = memberChange(cluster, change);
   const plan = members && voters && planMembers(voters, members, cluster.topology);
   const known = new Set(nodes.map(({ node }) => node));
-  const balancer = remainingBalancer(cluster, change);
+  const balancer = few(names(remainingBalancers(cluster, change)), " or ");
   const unknown = leavingNodes(change).filter((name) => !known.has(name));
   const notJudged = [
     ...(members && !voters ? ["votes in etcd"] : []),
-    ...(balancer && balancerAnswers === undefined ? [`load balancer ${balancer.name}`] : []),
+    ...(balancer && balancerAnswers === undefined ? [`load balancer ${balancer}`] : []),
     ...(unknown.length > 0 ? [`pods on ${few(unknown)}`] : []),
   ];
   const lines = [
@@ -95,7 +92,7 @@ export function priceOf(
   ];
   const refusal =
     (plan && refusalOf(plan)) ??
-    (balancer && balancerAnswers === false ? lastBalancerLeaves(balancer.name) : undefined);
+    (balancer && balancerAnswers === false ? lastBalancerLeaves(balancer) : undefined);
   return { lines: lines.filter((text) => text !== ""), refusal };
 }
 

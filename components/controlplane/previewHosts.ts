@@ -1,5 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { oldestMaster } from "../spec/hosts/origins";
+import { sharesApiPort } from "../spec/hosts/roles";
+import { STATS_PORT } from "../spec/wellKnown";
 import type { ClusterSpec, HostSpec } from "../spec/types";
 import { readFacts } from "./clusterFacts";
 import {
@@ -8,7 +10,7 @@ import {
   memberChange,
   memberHosts,
   priceOf,
-  remainingBalancer,
+  remainingBalancers,
 } from "./hostChange";
 
 /**
@@ -38,9 +40,12 @@ export async function previewHosts(
   const asked = {
     members,
     nodes: leavingNodes(change),
-    balancer: remainingBalancer(cluster, change),
+    balancers: remainingBalancers(cluster, change).map((host) => ({
+      address: host.address,
+      port: sharesApiPort(cluster, host) ? STATS_PORT : cluster.endpoint.port,
+    })),
   };
-  const facts = await readFacts(masters, asked, cluster.endpoint.port, plainKey(privateKey));
+  const facts = await readFacts(masters, asked, plainKey(privateKey));
   const { lines, refusal } = priceOf(cluster, change, facts);
   await pulumi.log.info(lines.join("\n"));
   if (refusal !== undefined) throw new pulumi.RunError(refusal);

@@ -1,4 +1,4 @@
-import { API_SERVER_PORT } from "../spec/wellKnown";
+import { API_SERVER_PORT, STATS_PORT } from "../spec/wellKnown";
 
 /** HAProxy's files on the load balancers. */
 export const LB_PATHS = {
@@ -16,8 +16,7 @@ export const LB_PATHS = {
   started: "/run/ha-kubernetes/keepalived-started",
 } as const;
 
-/** Port of the stats page (/stats) and the Prometheus exporter (/metrics), on the host's own address only. */
-export const STATS_PORT = 8404;
+export { STATS_PORT };
 
 /** User name for the stats page. */
 const STATS_USER = "admin";

@@ -7,6 +7,9 @@ import type { LogsSpec } from "../spec/types";
 import { LOG_STORES } from "./names";
 import { logStore, type StoreArgs } from "./store";
 
+/** Day from which the storage schema applies: any before the first log line. */
+const SCHEMA_FROM = "2024-01-01";
+
 /** User id of the image (its Dockerfile). */
 const USER = 10_001;
 
@@ -78,7 +81,7 @@ export function lokiConfig(
   const { s3, retentionDays, memoryGiB } = logs;
   const replicated = s3 !== undefined;
   const objectStore = replicated ? "s3" : "filesystem";
-  return toYaml({
+  const text = toYaml({
     // Off: all logs belong to one tenant.
     auth_enabled: false,
     server: {
@@ -128,7 +131,7 @@ export function lokiConfig(
       configs: [
         // The only schema that stores the attributes of OTLP (structured metadata).
         {
-          from: "2024-01-01",
+          from: SCHEMA_FROM,
           store: "tsdb",
           object_store: objectStore,
           schema: "v13",
@@ -146,6 +149,8 @@ export function lokiConfig(
     limits_config: limits(retentionDays),
     analytics: { reporting_enabled: false },
   });
+  // Loki reads the date with or without quotes, but another text would restart the running ones.
+  return text.replace(`from: "${SCHEMA_FROM}"`, `from: ${SCHEMA_FROM}`);
 }
 
 /**

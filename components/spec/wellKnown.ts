@@ -6,6 +6,9 @@
 /** Port of the API server on the masters; kubeadm's own default. */
 export const API_SERVER_PORT = 6443;
 
+/** Port of HAProxy's stats page (/stats) and Prometheus exporter (/metrics), on the host's own address only. */
+export const STATS_PORT = 8404;
+
 /** Port of etcd's metrics and health over plain HTTP, apart from the data: a scraper needs no client certificate. */
 export const ETCD_METRICS_PORT = 2381;
 

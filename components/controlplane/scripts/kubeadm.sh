@@ -98,7 +98,13 @@ cluster_objects() {
 endpoint_settled() {
   local vip=${ENDPOINT%:*} theirs
   [ -n "$PREFERRED_LB" ] || return 0
-  knock "$vip" && knock "$PREFERRED_LB" || return 1
+  if [ "$PREFERRED_LB" = "${param[address]}" ]; then
+    [ -n "$(ip -o address show to "$vip")" ]
+    return
+  fi
+  # Any packet makes the kernel look up the address by ARP.
+  (echo >"/dev/udp/$PREFERRED_LB/9") 2>/dev/null || true
+  knock "$vip" && [ -z "$(ip -o address show to "$vip")" ] || return 1
   theirs=$(link_address "$PREFERRED_LB")
   # Behind a router this host does not see their MAC addresses.
   [ -z "$theirs" ] || [ "$(link_address "$vip")" = "$theirs" ]

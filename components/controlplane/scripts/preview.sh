@@ -4,13 +4,13 @@ set -euo pipefail
 
 # State of the living cluster, by which a preview judges a change of hosts.
 
-# preview_facts MEMBERS NODES BALANCER PORT: prints a JSON object for etcd, one for the load balancer and one for each of these nodes, a line each, so
-# that those before a timeout count. MEMBERS are addresses; both lists are separated by commas. BALANCER is an address or empty, PORT that of the API.
+# preview_facts MEMBERS NODES BALANCERS: prints a JSON object for etcd, one for the load balancers and one for each of these nodes, a line each, so
+# that those before a timeout count. MEMBERS are addresses, BALANCERS are ADDRESS/PORT; all lists are separated by commas.
 preview_facts() {
   local node
   # Errors of members are no news: those that are down are printed as such.
   voters "$1" 2>/dev/null &
-  [ -z "$3" ] || balancer "$3" "$4" &
+  [ -z "$3" ] || balancers "$3" &
   for node in ${2//,/ }; do
     node_facts "$node"
   done
@@ -34,10 +34,12 @@ voter() {
   jq -cn --arg name "${1/#-/$2}" --argjson healthy "$healthy" '{$name, $healthy}'
 }
 
-# balancer ADDRESS PORT: prints whether this load balancer accepts connections.
-balancer() {
-  local answers=true
-  timeout 2 bash -c "exec 3<>/dev/tcp/$1/$2" 2>/dev/null || answers=false
+# balancers LIST: prints whether one of these load balancers accepts connections.
+balancers() {
+  local at answers=false
+  for at in ${1//,/ }; do
+    ! timeout 2 bash -c "exec 3<>/dev/tcp/$at" 2>/dev/null || answers=true
+  done
   echo "{\"balancerAnswers\": $answers}"
 }
 

@@ -176,7 +176,7 @@ claim() {
 # other_roles: prints the directories with the notes of the other roles that this host has.
 other_roles() {
   local note
-  for note in /var/lib/ha-kubernetes*/cluster; do
+  for note in /var/lib/ha-kubernetes{,-loadbalancer}/cluster; do
     [ ! -e "$note" ] || [ "${note%/*}" = "$STATE_DIR" ] || echo "${note%/*}"
   done
 }

@@ -95,8 +95,17 @@ lb_peers() {
   local peer
   tr , '\n' <<<"${param[peers]:-}"
   { cat "$STATE_DIR/peers" 2>/dev/null || true; } | while read -r peer; do
-    [[ ,${param[peers]:-}, == *",$peer,"* ]] || ! timeout 3 bash -c "exec 3<>/dev/tcp/$peer/$LB_PORT" 2>/dev/null || echo "$peer"
+    [[ ,${param[peers]:-}, == *",$peer,"* ]] || ! lb_serves "$peer" || echo "$peer"
   done
+}
+
+# lb_serves ADDRESS: true if HAProxy may run on that host. Beside an API server only its statistics are on the host's address.
+lb_serves() {
+  local port
+  for port in "$LB_PORT" "$LB_STATS_PORT"; do
+    ! timeout 2 bash -c "exec 3<>/dev/tcp/$1/$port" 2>/dev/null || return 0
+  done
+  return 1
 }
 
 # lb_hand_over: lets the other load balancer take the VIP, as every priority is higher than 1. This host keeps the VIP until then; if Keepalived

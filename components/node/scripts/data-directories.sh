@@ -3,9 +3,20 @@ set -euo pipefail
 
 # The data directories of kubelet and containerd, for the wipe. Each may be a disk, a bind mount or a symbolic link, which stays.
 
-# data_directories: prints their real paths, which are those in the list of mounts.
+readonly DATA_DIRECTORIES=(/var/lib/kubelet /var/lib/containerd /run/containerd)
+
+# note_data_links: notes where the links lead, after the preflight has found those directories empty.
+note_data_links() {
+  { realpath -qe "${DATA_DIRECTORIES[@]}" || true; } | put_file "$STATE_DIR/data-directories" 0644
+}
+
+# data_directories: prints their real paths, which are those in the list of mounts. A link that was not noted may lead to the operator's files.
 data_directories() {
-  realpath -qe /var/lib/kubelet /var/lib/containerd /run/containerd || true
+  local directory real
+  for directory in "${DATA_DIRECTORIES[@]}"; do
+    real=$(realpath -qe "$directory") || continue
+    if [ ! -L "$directory" ] || grep -qsxF "$real" "$STATE_DIR/data-directories"; then printf '%s\n' "$real"; fi
+  done
 }
 
 # mounts_below DIRECTORY: prints the mount points below a directory, the innermost first.

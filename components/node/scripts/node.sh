@@ -15,6 +15,7 @@ node_stage() {
   if first_time; then
     step "preflight" preflight "$1"
     swap_off
+    note_data_links
     claim
   fi
   step "packages" ensure_packages conntrack=conntrack iptables=iptables ipset=ipset socat=socat jq=jq

@@ -25,6 +25,7 @@ node_wipe() {
   rm -rf /run/flannel /etc/modules-load.d/ha-kubernetes.conf /etc/tmpfiles.d/ha-kubernetes.conf /etc/sysctl.d/90-ha-kubernetes.conf
   wipe_data_directories
   [ -z "${LOCAL_PATH:-}" ] || wipe_local_volumes
+  node_swap_back
   "${1:-true}"
   wipe_common
 }

@@ -27,16 +27,20 @@ export function* capacity(config: ClusterConfig): Generator<RuleProblem> {
     }
   }
   const { redundancy } = PROFILES[config.profile];
+  // Three hosts are what that profile is for.
+  const free = config.profile === "compact" ? Math.ceil(100 / 3) : FAILOVER_RESERVE_PERCENT;
   const workers = hostsOf(config, "worker");
   yield* reserve(
     "CPUs",
     workers.map((host) => host.cpus),
     redundancy,
+    free,
   );
   yield* reserve(
     "memory",
     workers.map((host) => host.memoryGiB),
     redundancy,
+    free,
   );
 }
 
@@ -44,13 +48,14 @@ function* reserve(
   noun: string,
   sizes: readonly (number | undefined)[],
   redundancy: number,
+  free: number,
 ): Generator<RuleProblem> {
   const known = sizes.filter((size) => size !== undefined);
   if (known.length === 0 || known.length < sizes.length) return;
   const percent = Math.ceil(lostPercent(known, redundancy));
-  if (percent <= FAILOVER_RESERVE_PERCENT) return;
+  if (percent <= free) return;
   const fail = redundancy === 1 ? "the largest fails" : `the ${redundancy} largest fail`;
-  const message = `lose ${percent} % of their ${noun} when ${fail}, more than the ${FAILOVER_RESERVE_PERCENT} % kept free`;
+  const message = `lose ${percent} % of their ${noun} when ${fail}, more than the ${free} % kept free`;
   yield onHosts("warning", plural(sizes.length, "worker"), message, `keep ${percent} % free, or add workers`);
 }
 

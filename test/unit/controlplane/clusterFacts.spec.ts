@@ -112,8 +112,10 @@ describe("preview.sh, with a real API server", () => {
     const balancer = createServer().listen(0, "127.0.0.1");
     await once(balancer, "listening");
     const { port } = balancer.address() as AddressInfo;
-    assert.deepEqual(await facts("''", "", "", `127.0.0.1 ${port}`), [{ balancerAnswers: true }]);
-    assert.deepEqual(await facts("''", "", "", `127.0.0.2 ${port}`), [{ balancerAnswers: false }]);
+    assert.deepEqual(await facts("''", "", "", `127.0.0.2/${port},127.0.0.1/${port}`), [
+      { balancerAnswers: true },
+    ]);
+    assert.deepEqual(await facts("''", "", "", `127.0.0.2/${port}`), [{ balancerAnswers: false }]);
     balancer.close();
   });
 });
@@ -127,7 +129,7 @@ describe("readFacts", () => {
     const master = { name: "m1", role: "master", address: "127.0.0.1", ssh } as const;
     const began = Date.now();
     const asked = { members: [master], nodes: ["w1"] };
-    const facts = await readFacts([master], asked, 6443, Promise.resolve(undefined));
+    const facts = await readFacts([master], asked, Promise.resolve(undefined));
     silent.close();
     assert.deepEqual(facts, {
       nodes: [],

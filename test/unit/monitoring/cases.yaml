@@ -95,10 +95,12 @@ NodeDiskAlmostFull:
     at: 6m
 WorkersOvercommitted:
   fires:
-    # w2 is the largest worker; the others have 100 cores. Pods on masters, and pods that have ended, don't count.
+    # w2 is the largest worker; the others have 100 cores. w1 is a control plane node too. Pods on masters, and pods that have ended, don't count.
     series:
       'kube_node_role{node="m1",role="control-plane"}': "1x60"
       'kube_node_status_allocatable{node="m1",resource="cpu",unit="core"}': "1000x60"
+      'kube_node_role{node="w1",role="control-plane"}': "1x60"
+      'kube_node_role{node="w1",role="worker"}': "1x60"
       'kube_node_status_allocatable{node="w1",resource="cpu",unit="core"}': "40x60"
       'kube_node_status_allocatable{node="w2",resource="cpu",unit="core"}': "90x60"
       'kube_node_status_allocatable{node="w3",resource="cpu",unit="core"}': "60x60"

@@ -31,9 +31,14 @@ describe("/var/lib/kubelet on a data disk", () => {
 
   for (const [how, attach] of Object.entries(ATTACHED))
     it(`is wiped as ${how}, but not the volumes of its pods`, async () => {
-      await wipe(attach, "wipe_mounts; wipe_data_directories");
+      await wipe(attach, "note_data_links; wipe_mounts; wipe_data_directories");
       assert.deepEqual([left("kubelet"), left("volume")], [["lost+found"], ["data"]]);
     });
+
+  it("is not emptied through a link that the build has not checked", async () => {
+    await wipe(ATTACHED["a symbolic link"], "wipe_data_directories");
+    assert(left("kubelet").length > 2, left("kubelet").join());
+  });
 
   it("keeps the data of a volume that could not be unmounted", async () => {
     await wipe(ATTACHED["a bind mount"], "wipe_data_directories");

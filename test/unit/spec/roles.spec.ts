@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { accessTo } from "../../../components/access";
-import { hostChange, remainingBalancer } from "../../../components/controlplane/hostChange";
+import { hostChange, remainingBalancers } from "../../../components/controlplane/hostChange";
 import { parseCluster } from "../../../components/spec/parse";
 import { builtWith } from "../../../components/spec/record/builtWith";
 import { FAR_STORE, goodConfig, problemsOf, rawHost, rawHosts, warningsOf, withHost } from "./configs";
@@ -20,6 +20,13 @@ describe("hosts with several roles", () => {
     assert.equal(names(hosts.loadBalancers), "master-1 master-2 master-3");
     assert.deepEqual(hosts.workers, []);
     assert.deepEqual(warningsOf(compact()), []);
+  });
+
+  it("are not warned of for their size if all three are equal", () => {
+    assert.deepEqual(
+      warningsOf(compact(rawHosts("master", 3, () => ({ ...ALL, cpus: 8, memoryGiB: 32 })))),
+      [],
+    );
   });
 
   it("give the same cluster in any order of roles, and a list of one the same as a word", () => {
@@ -77,6 +84,6 @@ describe("hosts with several roles", () => {
     assert.deepEqual([names(joining), names(lost)], ["master-4", "master-1"]);
 
     const alive = replaced([]);
-    assert.equal(remainingBalancer(alive, hostChange(known, alive)!)?.name, "master-2");
+    assert.equal(names(remainingBalancers(alive, hostChange(known, alive)!)), "master-2 master-3");
   });
 });
