@@ -49,7 +49,13 @@ export function clusterServices(
   const common = { secrets, controlPlaneWorks: controlPlaneWorks(cluster), after };
   const storage = new Storage(
     `${name}-storage`,
-    { ...common, storage: cluster.storage, cephChart, nfsChart, tolerations: tolerationsOf(workerNodes(cluster)) },
+    {
+      ...common,
+      storage: cluster.storage,
+      cephChart,
+      nfsChart,
+      tolerations: tolerationsOf(workerNodes(cluster)),
+    },
     opts,
   );
   const afterStorage = [...after, ...storage.ready];
@@ -80,7 +86,7 @@ export function clusterServices(
       )
     : undefined;
   const logStack = logs.enabled ? new Logs(`${name}-logs`, { ...stackArgs, logs }, opts) : undefined;
-  const workloadBackup = backup && new WorkloadBackup(`${name}-backup`, { ...common, backup }, opts);
+  const workloadBackup = backup && new WorkloadBackup(`${name}-backup`, { ...common, backup, cluster }, opts);
   const samplesStack = anySample(samples)
     ? new Samples(
         `${name}-sample`,
