@@ -37,13 +37,6 @@ node_no_swap() {
   systemctl mask --quiet swap.target
 }
 
-# node_swap_back: undoes node_no_swap in fstab by its mark, as the operator may have added disks right beside these lines.
-node_swap_back() {
-  grep -qs ' # off for Kubernetes$' /etc/fstab || return 0
-  sed -i --follow-symlinks -E 's/^#(.*) # off for Kubernetes$/\1/' /etc/fstab
-  rm -f "$ORIGINALS"/%etc%fstab.*
-}
-
 # node_time: starts systemd's time service, unless another one runs.
 node_time() {
   local unit

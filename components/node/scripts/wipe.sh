@@ -25,9 +25,16 @@ node_wipe() {
   rm -rf /run/flannel /etc/modules-load.d/ha-kubernetes.conf /etc/tmpfiles.d/ha-kubernetes.conf /etc/sysctl.d/90-ha-kubernetes.conf
   wipe_data_directories
   [ -z "${LOCAL_PATH:-}" ] || wipe_local_volumes
-  node_swap_back
+  wipe_fstab
   "${1:-true}"
   wipe_common
+}
+
+# wipe_fstab: undoes node_no_swap in fstab by its mark, as the operator may have added disks right beside these lines.
+wipe_fstab() {
+  grep -qs ' # off for Kubernetes$' /etc/fstab || return 0
+  sed -i --follow-symlinks -E 's/^#(.*) # off for Kubernetes$/\1/' /etc/fstab
+  rm -f "$ORIGINALS"/%etc%fstab.*
 }
 
 # wipe_local_volumes: deletes the local volumes of this node, and no other files in their directory.
