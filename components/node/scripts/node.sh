@@ -16,6 +16,7 @@ node_stage() {
   if first_time; then
     step "preflight" preflight "$1"
     swap_off
+    note_data_links
     claim
   fi
   step "egress" host_egress
