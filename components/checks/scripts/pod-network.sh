@@ -94,7 +94,7 @@ network_failed() {
   case $words in
   *ImagePull* | *ErrImage* | *InvalidImageName*)
     die "$seen: pod $pod on $node: $words" "that host can't reach the registry, or the mirror or bundle lacks the image" \
-      "correct that, or set artifacts.registryMirror; then pulumi up again"
+      "correct that, or set proxy or registries (docs/proxy-and-registries.md); then pulumi up again"
     ;;
   *)
     die "$seen: pod $pod on $node is not ready${words:+: $words}${log:+; its log says: $log}" \

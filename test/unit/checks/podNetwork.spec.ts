@@ -98,7 +98,7 @@ describe("the wait for the pod network, with a real API server", () => {
     cluster.add("w1", "False");
     addPod("tigera-operator", "w1", waiting("ImagePullBackOff", "quay.io: no such host"));
     addEvent("Pod/tigera-operator-w1", "Normal", "Pulling");
-    assert.match(await failure(), /no progress.*tigera-operator-w1.*quay\.io: no such host.*registryMirror/);
+    assert.match(await failure(), /no progress.*tigera-operator-w1.*quay\.io: no such host.*registries/);
   });
 
   it("waits for a slow pull until the deadline, and no longer once the image is there", async () => {

@@ -8,6 +8,8 @@ const SHELL = resolve(__dirname, "../../../components/etcd/scripts/backup-store.
 
 /** Errors of restic 0.14, and the reports that the operator gets. */
 const REFUSALS: Record<string, RegExp> = {
+  'Fatal: unable to open config file: Stat: Get "https://192.0.2.4/copies/?location=": Unauthorized':
+    /cause: .*proxy\.user/,
   "Fatal: wrong password or no key found": /refuses: wrong password .* cause: .*passwordSecret/,
   "subprocess ssh: ops@192.0.2.4: Permission denied (publickey).\nFatal: unable to open repository at sftp:ops@192.0.2.4:/copies/etcd: unable to start the sftp session, error: EOF":
     /refuses: subprocess ssh: ops@192.0.2.4: Permission denied \(publickey\)\. Likely cause: .*privateKeySecret/,

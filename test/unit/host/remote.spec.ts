@@ -36,6 +36,18 @@ describe("Remote", () => {
     assert.equal(sshd.logins() - before, 1);
   });
 
+  it("runs commands without the proxy of the host's environment", async () => {
+    const proxied = await startSshd(["Match all", "SetEnv SHLVL=2 https_proxy=http://127.0.0.1:9 SITE=corp"]);
+    try {
+      const { port, hostKey, privateKey } = proxied;
+      const seen = await remote({ port, hostKey }, privateKey).run('echo "$SITE ${https_proxy:-direct}"');
+      assert.equal(seen, "corp direct");
+    } finally {
+      for (const one of remotes) one.close();
+      await proxied.stop();
+    }
+  });
+
   it("passes on standard input, and streams large output", async () => {
     assert.equal(await remote().run("cat", { input: "secret" }), "secret");
     const size = 20 << 20;
