@@ -2,7 +2,7 @@
 # shellcheck disable=SC2154
 set -euo pipefail
 
-own_paths+=(/etc/kubernetes /etc/cni /etc/containerd /opt/cni /var/lib/cni
+own_paths+=(/etc/kubernetes /etc/cni /etc/containerd /opt/cni /opt/containerd /var/lib/cni
   /etc/systemd/system/{kubelet.service,kubelet.service.d,containerd.service,swap.target}
   /usr/local/bin/{containerd,containerd-shim-runc-v2,ctr,kubelet,kubeadm,kubectl} /usr/local/sbin/runc)
 
