@@ -12,6 +12,8 @@ import {
   type Resources,
   type RoleScript,
 } from "../host";
+import { DIRECT_SCRIPT } from "../host/directScript";
+import { proxySecrets, type GivenSecrets } from "../host/egress";
 import type { ScrapeTarget } from "../spec/scrapeTarget";
 import type { ClusterSpec, HostSpec, Role } from "../spec/types";
 import { haproxyConfig, LB_PATHS, STATS_PORT } from "./haproxy";
@@ -30,6 +32,8 @@ export interface LoadBalancerPairArgs {
   caCertPem: pulumi.Input<string>;
   /** Private ssh key; absent: the agent of SSH_AUTH_SOCK. */
   privateKey?: pulumi.Input<string>;
+  /** Value of the secret config key that `proxy` names, by key. */
+  secrets?: GivenSecrets;
   /**
    * Resources that must be ready before a running pair is changed; none by default. Given the control plane nodes, the pair keeps using the old
    * ones until the new ones serve.
@@ -88,6 +92,7 @@ export class LoadBalancerPair extends HostGroup {
       secrets: {
         "/run/ha-kubernetes/ca.crt": args.caCertPem,
         "/run/ha-kubernetes/stats-password": password,
+        ...proxySecrets(args.cluster, args.secrets),
       },
     });
     return this.rollOut(name, {
@@ -164,9 +169,10 @@ function scriptFor(name: string, cluster: ClusterSpec, host: HostSpec, parent: p
         "live.sh": shellFile(join(scripts, "live.sh")),
         "notify.sh": shellFile(join(scripts, "notify.sh")),
       },
-      shell: ["preflight.sh", "loadbalancer.sh", "haproxy.sh", "reboot.sh"].map((file) =>
-        join(scripts, file),
-      ),
+      shell: [
+        DIRECT_SCRIPT,
+        ...["preflight.sh", "loadbalancer.sh", "haproxy.sh", "reboot.sh"].map((file) => join(scripts, file)),
+      ],
     },
     parent,
   );

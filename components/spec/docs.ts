@@ -20,6 +20,7 @@ interface Part {
   readonly properties?: Readonly<Record<string, Part>>;
   readonly required?: readonly string[];
   readonly items?: Part;
+  readonly additionalProperties?: Part | false;
   readonly anyOf?: readonly Part[];
 }
 
@@ -129,6 +130,9 @@ function* keys(prefix: string, group: Part): Generator<[string, Part, boolean]> 
     } else if (part.items?.properties !== undefined) {
       yield [key, part, group.required?.includes(name) ?? false];
       yield* keys(`${key}[].`, part.items);
+    } else if (part.additionalProperties && part.additionalProperties.properties !== undefined) {
+      yield [key, part, false];
+      yield* keys(`${key}.NAME.`, part.additionalProperties);
     } else {
       yield [key, part, group.required?.includes(name) ?? false];
     }

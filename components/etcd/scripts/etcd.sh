@@ -18,6 +18,7 @@ phase_stage() {
     note_exporter
     claim
   fi
+  step "egress" host_egress
   step "firewall packages" host_firewall_packages
   step "restore packages" restore_packages
   step "backup packages" host_backup_packages

@@ -184,6 +184,22 @@ describe("checks.sh", () => {
         "fail node-exporter-x is Pending, ImagePullBackOff docker.io/prom/node-exporter:0.0.0",
       );
     });
+    it("wait for another pull after a registry's passing fault, but not after its refusal", () => {
+      const seconds = (answer: string): number => {
+        const failing = [
+          `pull|||ImagePullBackOff: "${answer}"`,
+          pod("x", "False", "Pending", "ImagePullBackOff a/b:0 "),
+        ];
+        const from = Date.now();
+        const words = ["pull=0", "registries=yes", `deadline=${answer.includes("502") ? 3 : 60}`];
+        assert.ok(
+          seen("system-pods", { facts: [...healthy().facts, ...failing] }, ...words)?.includes(answer),
+        );
+        return (Date.now() - from) / 1000;
+      };
+      assert.ok(seconds("502 Bad Gateway") >= 2);
+      assert.ok(seconds("a/b:0: not found") < 40);
+    });
     it("wait for such an image less than for other failures", () => {
       const facts = [...healthy().facts, pod("x", "False", "Pending", "ImagePullBackOff a/b:0 ")];
       const from = Date.now();
@@ -210,6 +226,11 @@ describe("checks.sh", () => {
       assert.equal(withSet("2|1|2"), "warn too few workers for all replicas of statefulset/a");
       assert.equal(withSet("2|0|2"), "fail statefulset/a has 0 of 1");
       assert.equal(withSet("1|1|1"), "fail a-1 is Pending");
+    });
+    it("count no tainted worker as a place for a set's pods", () => {
+      const facts = [...healthy().facts, "set|monitoring|statefulset/a|1|0|1||separate"];
+      assert.match(fast("system-pods", { facts }) ?? "", /^fail/);
+      assert.match(fast("system-pods", { facts }, "tainted=w1") ?? "", /^warn too few workers/);
     });
     it("fail if a set has outdated pods", () => {
       assert.equal(

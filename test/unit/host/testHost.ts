@@ -12,6 +12,8 @@ const COMMON = [
   "tenants.sh",
   "quorum.sh",
   "preflight.sh",
+  "outbound.sh",
+  "egress.sh",
   "artifacts.sh",
   "packages.sh",
   "wipe.sh",
