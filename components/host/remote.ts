@@ -16,6 +16,9 @@ export { LoginError, UnreachableError };
 /** Begins every command: all of them talk to the cluster, never through the host's proxy. */
 const DIRECT = withoutHeader(shellFile(DIRECT_SCRIPT)).replaceAll(/^ *#.*\n/gm, "");
 
+/** A hardened secure_path of sudo may lack the directories of the package's programs. */
+const PATH = "export PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/sbin";
+
 /** A command on a host failed. */
 export class RemoteError extends AdvisedError {
   constructor(
@@ -61,10 +64,13 @@ export class Remote {
     const client = await this.client();
     const root = this.host.ssh.user === "root" ? "" : "sudo -n ";
     return new Promise((resolve, reject) =>
-      client.exec(`echo ${MARK}; ${root}bash -c ${shellQuote(`${DIRECT}\n${command}`)}`, (error, channel) => {
-        if (error) reject(new RemoteError(this.host.name, undefined, error.message));
-        else this.transfer(channel, options).then(resolve, reject);
-      }),
+      client.exec(
+        `echo ${MARK}; ${root}bash -c ${shellQuote(`${PATH}\n${DIRECT}\n${command}`)}`,
+        (error, channel) => {
+          if (error) reject(new RemoteError(this.host.name, undefined, error.message));
+          else this.transfer(channel, options).then(resolve, reject);
+        },
+      ),
     );
   }
 

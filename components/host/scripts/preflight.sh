@@ -65,6 +65,8 @@ preflight_address() {
 # preflight_clock URL: this host's clock differs by at most 30 s from that of the artifact server, by its Date header. k0sctl has the same limit.
 preflight_clock() {
   local theirs skew
+  # The check of all hosts sends no secrets, so it has no way through the config's proxy.
+  [ -n "$secrets" ] || ! embedded proxy >/dev/null || return 0
   theirs=$(outbound curl -sSI --suppress-connect-headers --max-time 5 "$1" | tr -d '\r' | sed -n 's/^[Dd]ate: //p') || true
   [ -n "$theirs" ] || return 0
   skew=$(($(date +%s) - $(date -d "$theirs" +%s)))
