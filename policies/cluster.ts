@@ -44,11 +44,11 @@ export const CLUSTER_RULES: readonly Rule[] = [
     name: "odd-quorum",
     level: "mandatory",
     description:
-      "The numbers of masters and etcd members fit the profile, and that of etcd members is odd; except while hosts are replaced.",
+      "The numbers of control plane nodes and etcd members fit the profile, and that of etcd members is odd; except while hosts are replaced.",
     judge: ofCluster((props) => {
       const [masters, members] = [listAt(props, "masters").length, listAt(props, "etcd").length];
       return [
-        ...(masters > 0 ? wrongCount(props, "masters", masters, "masters") : []),
+        ...(masters > 0 ? wrongCount(props, "masters", masters, "control plane nodes") : []),
         ...(members > 0 ? wrongCount(props, "etcdMembers", members, "etcd members") : []),
       ];
     }),
@@ -57,7 +57,7 @@ export const CLUSTER_RULES: readonly Rule[] = [
     name: "quorum-over-racks",
     level: "mandatory",
     description:
-      "No rack has more than half of the masters or etcd members, if the hosts have racks; except while one of them is replaced.",
+      "No rack has more than half of the control plane nodes or etcd members, if the hosts have racks; except while one of them is replaced.",
     judge: ofCluster((props) => (at(props, "incompleteQuorum") === true ? [] : crowded(props, "rack"))),
   },
   {
@@ -65,7 +65,7 @@ export const CLUSTER_RULES: readonly Rule[] = [
     // Advisory, as the same check of the config: many sites have only two zones.
     level: "advisory",
     description:
-      "No zone has more than half of the masters or etcd members, if the hosts are in several zones.",
+      "No zone has more than half of the control plane nodes or etcd members, if the hosts are in several zones.",
     judge: ofCluster((props) => (listAt(props, "zones").length > 1 ? crowded(props, "zone") : [])),
   },
   {

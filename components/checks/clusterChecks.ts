@@ -41,7 +41,7 @@ export class ClusterChecks extends pulumi.ComponentResource {
     super("ha-kubernetes:index:ClusterChecks", name, {}, opts);
     const { cluster } = args;
     const host = oldestMaster(cluster);
-    if (!host) throw new Error("a cluster without masters can't be checked");
+    if (!host) throw new Error("a cluster without control plane nodes can't be checked");
     const { storage, monitoring, logs, backup, samples } = cluster;
     const { images } = artifactManifest(cluster);
     const script = new RoleScript(

@@ -29,7 +29,7 @@ export class NetworkCheck extends pulumi.ComponentResource {
     super("ha-kubernetes:index:NetworkCheck", name, {}, opts);
     const { cluster, privateKey } = args;
     const host = oldestMaster(cluster);
-    if (!host) throw new Error("a cluster without masters can't be checked");
+    if (!host) throw new Error("a cluster without control plane nodes can't be checked");
     const shell = [LIBRARY, DIRECT_SCRIPT, join(__dirname, "scripts", "pod-network.sh")].map(shellFile);
     const script = new RoleScript(
       `${name}-script`,

@@ -87,7 +87,7 @@ export function priceOf(
       "Disruption budgets that allow no eviction now",
       nodes.flatMap(({ node, budgets }) => budgets.map((budget) => `${budget} (on ${node})`)),
     ),
-    line("Not judged", notJudged),
+    line("Not checked", notJudged),
     line("Reason", notJudged.length > 0 && problem !== undefined ? [problem] : []),
   ];
   const refusal =
@@ -118,7 +118,7 @@ function refusalOf({ voters, steps, refused }: MemberPlan): string | undefined {
       ? `${refused.name} can't join etcd while a member is down: ${down}`
       : `etcd would lose its quorum without ${refused.name}, as other members are down: ${down}`) +
     `. Safe order: first start ${down}, then change the hosts. ` +
-    "A host that is dead for good needs its lines in the config, with `lost: true`: then `up` takes it out before other hosts join or leave"
+    "A host that is permanently lost needs its entry in the config, with `lost: true`: then `up` takes it out before other hosts join or leave"
   );
 }
 
@@ -126,7 +126,7 @@ function refusalOf({ voters, steps, refused }: MemberPlan): string | undefined {
 function lastBalancerLeaves(down: string): string {
   return (
     `the API would lose its last load balancer, as ${down} is down. Safe order: first start ${down}, then change the hosts. ` +
-    "If it is dead for good, write `lost: true` into its lines, and keep the living one until `pulumi up` has built a new one"
+    "If it is permanently lost, write `lost: true` into its entry, and keep the running one until `pulumi up` has built a new one"
   );
 }
 

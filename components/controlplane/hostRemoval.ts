@@ -35,7 +35,7 @@ export class HostRemoval extends pulumi.ComponentResource {
     super("ha-kubernetes:index:HostRemoval", name, {}, opts);
     const { hosts, lostHosts } = args.cluster;
     const host = oldestMaster(args.cluster);
-    if (!host) throw new Error("a cluster without masters can't remove hosts");
+    if (!host) throw new Error("a cluster without control plane nodes can't remove hosts");
     const own = ["drain", "volumes", "leave-etcd", "remove-hosts"];
     const shell = [
       LIBRARY,

@@ -38,13 +38,13 @@ export async function unreachableHosts(
       .filter((host) => host === oldest)
       .map((host): [HostSpec, string, string] => [
         host,
-        "is the oldest master, where `pulumi up` runs the checks",
-        "add `lost: true` to its lines",
+        "is the oldest control plane node, where `pulumi up` runs the checks",
+        "add `lost: true` to its entry",
       ]),
     ...leaving.map((host): [HostSpec, string, string] => [
       host,
       "has left the config, and has to be wiped",
-      "put its lines back, with `lost: true`",
+      "put its entry back, with `lost: true`",
     ]),
   ];
   const warnings = needed.map(async ([host, problem, cure]) => {
@@ -52,7 +52,7 @@ export async function unreachableHosts(
     if (error instanceof LoginError) return [`${host.name} ${problem}, but: ${error.message}`];
     if (!(error instanceof UnreachableError)) return [];
     return [
-      `${host.name} ${problem}, but it does not answer by ssh (${seenIn(error)}). If it is dead for good, ${cure}; otherwise start it. Then run pulumi up again`,
+      `${host.name} ${problem}, but it does not answer by ssh (${seenIn(error)}). If it is permanently lost, ${cure}; otherwise start it. Then run pulumi up again`,
     ];
   });
   return (await Promise.all([...warnings, ...returnedHosts(cluster, key)])).flat();
@@ -68,7 +68,7 @@ function returnedHosts({ hosts, lostHosts }: ClusterSpec, key: string | undefine
       if ((await loginProblem(host, key)) !== undefined) return [];
       return [
         `${host.name} has \`lost: true\` in the config, but answers by ssh. Switch it off; or delete \`lost: true\`, and it joins the cluster again. ` +
-          "To wipe it, delete its lines after that",
+          "To wipe it, delete its entry after that",
       ];
     });
 }

@@ -148,7 +148,7 @@ export function passwordOfData(password: string): string {
 /** Address of a repository in restic's format; `part` is "etcd" or "keys". */
 export function repository({ s3, ssh }: EtcdBackupStore, part: string): string {
   if (ssh) return `sftp:${ssh.user}@${ssh.address}:${ssh.folder}/${part}`;
-  if (!s3) throw new Error("a remote store is neither a bucket nor a folder");
+  if (!s3) throw new Error("a remote store is neither a bucket nor a directory");
   return `s3:${s3.url ?? `https://s3.${s3.region}.amazonaws.com`}/${s3.bucket}/${s3.prefix}/${part}`;
 }
 

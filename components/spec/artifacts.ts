@@ -120,7 +120,8 @@ function binary(name: BinaryName, v: Versions, arch: Architecture, source: Artif
   const shape = { name, version, ...place(name, version, arch) };
   if (source.kind === "bundle") return shape;
   const sha256 = SUMS[name][version]?.[arch];
-  if (sha256 === undefined) throw new Error(`checksums.json has no sum of ${name} ${version} for ${arch}`);
+  if (sha256 === undefined)
+    throw new Error(`checksums.json has no checksum of ${name} ${version} for ${arch}`);
   return { ...shape, sha256 };
 }
 

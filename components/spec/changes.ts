@@ -221,7 +221,7 @@ export function changesSince(record: ClusterRecord, cluster: Cluster): Problems 
       }));
   return {
     errors: [
-      ...changed("never", "up can't change that on a living cluster", "build a new cluster beside this one"),
+      ...changed("never", "up can't change that on a running cluster", "build a new cluster beside this one"),
       ...changedHosts(record, cluster),
     ],
     warnings: changed(

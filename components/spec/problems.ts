@@ -46,7 +46,7 @@ export class ConfigError extends Error {
 /** Problems as text, two lines each: key, value and error; then the cure. */
 export function formatProblems(problems: readonly Problem[]): string {
   return problems
-    .map(({ path, value, message, cure }) => `- ${path}: ${value && `${value} `}${message}\n  cure: ${cure}`)
+    .map(({ path, value, message, cure }) => `- ${path}: ${value && `${value} `}${message}\n  fix: ${cure}`)
     .join("\n");
 }
 

@@ -72,7 +72,7 @@ async function keysOfMaster(stack: StackSelection): Promise<ClusterKeys> {
     }
   }
   throw new Error(
-    `the cluster's keys can't be read from any master:\n${reasons.join("\n")}\nNext: take them from the backup, see docs/operations/interrupted-up.md`,
+    `the cluster's keys can't be read from any control plane node:\n${reasons.join("\n")}\nNext: take them from the backup, see docs/operations/interrupted-up.md`,
   );
 }
 

@@ -68,7 +68,7 @@ async function firstAnswering(members: readonly Remote[]): Promise<Remote> {
       reasons.push(messageOf(error));
     }
   }
-  throw new Error(`no member of etcd answers: ${reasons.join("; ")}. Next: ha etcd status`);
+  throw new Error(`no etcd member answers: ${reasons.join("; ")}. Next: ha etcd status`);
 }
 
 async function list({ members }: Hosts, progress: Progress, { json }: { json?: true }): Promise<void> {
@@ -77,7 +77,7 @@ async function list({ members }: Hosts, progress: Progress, { json }: { json?: t
   );
   if (snapshots.length === 0) {
     const answers = await Promise.all(members.map(answersBySsh));
-    if (!answers.includes(true)) throw new Error("no host of etcd can be reached. Next: ha health");
+    if (!answers.includes(true)) throw new Error("no etcd host can be reached. Next: ha health");
     process.exitCode = 2;
   }
   process.stdout.write(json ? `${JSON.stringify(snapshots, null, 2)}\n` : snapshotTable(snapshots));

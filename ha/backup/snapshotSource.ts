@@ -118,7 +118,7 @@ export async function sourceOf(
   if (wanted !== undefined && first && existsSync(wanted)) return fromFile(wanted, first);
   const newest = snapshots.slice(0, 5).map(({ snapshot }) => snapshot.name);
   throw new Error(
-    `${wanted === undefined ? "no member of etcd has a snapshot" : `${wanted} is neither a snapshot nor a member nor a file`}. ` +
+    `${wanted === undefined ? "no etcd member has a snapshot" : `${wanted} is neither a snapshot nor a member nor a file`}. ` +
       (newest.length > 0
         ? `The newest snapshots are: ${newest.join(", ")}`
         : "Next: restore from a snapshot's file: ha restore FILE"),

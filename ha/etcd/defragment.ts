@@ -63,7 +63,7 @@ function waitUntilHealthy(members: readonly Member[]): Promise<void> {
     const upToDate = statuses.every(({ index }) => newest - index < 1000);
     if (statuses.length < members.length || !upToDate || !statuses.some(({ leads }) => leads))
       throw new Error(
-        `not all members of etcd are healthy ${HEALTHY_SECONDS} s after a defragmentation, so the remaining members were not defragmented. Next: ha etcd status`,
+        `not all etcd members are healthy ${HEALTHY_SECONDS} s after a defragmentation, so the remaining members were not defragmented. Next: ha etcd status`,
       );
   });
 }

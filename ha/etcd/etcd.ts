@@ -62,7 +62,7 @@ type Work = (members: QueriedMember[], options: Options, progress: Progress) => 
 async function run(command: Command, work: Work): Promise<void> {
   const options = command.optsWithGlobals<Options>();
   await withHosts(options, async (hosts, progress) => {
-    const members = await progress.stage("query the members of etcd", () => queryMembers(hosts));
+    const members = await progress.stage("query the etcd members", () => queryMembers(hosts));
     await work(members, options, progress);
   });
 }
@@ -79,7 +79,7 @@ async function queryMembers(hosts: Hosts): Promise<QueriedMember[]> {
     }
   }, hosts.members);
   if (unreachable === members.length)
-    throw new Error(`no host of etcd can be reached; the first: ${members[0]?.problem}`);
+    throw new Error(`no etcd host can be reached; the first: ${members[0]?.problem}`);
   return members;
 }
 

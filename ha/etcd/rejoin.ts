@@ -42,7 +42,7 @@ export function choose(name: string, members: readonly QueriedMember[]): Queried
   const damaged = members.find(({ remote }) => remote.host.name === name);
   if (!damaged) {
     const names = members.map(({ remote }) => remote.host.name).join(", ");
-    throw new Error(`${name} has no member of etcd; these hosts have one: ${names}`);
+    throw new Error(`${name} has no etcd member; these hosts have one: ${names}`);
   }
   const others = members.filter((member) => member !== damaged);
   const healthy = others.filter(isHealthy);

@@ -49,7 +49,7 @@ async function check(hosts: Hosts, progress: Progress): Promise<Cause[]> {
   if (first && facts.every(({ error }) => error !== undefined)) {
     throw new Error(`no host answers, so the cluster's state is unknown; the first: ${first.error}`);
   }
-  const cluster = await progress.stage("check the cluster from a master", () =>
+  const cluster = await progress.stage("check the cluster from a control plane node", () =>
     checkFromMaster(hosts, facts),
   );
   return findCauses([...judgeHosts(access, facts), ...cluster], access.hosts);
@@ -60,7 +60,7 @@ async function checkFromMaster({ access, masters }: Hosts, facts: readonly HostF
   const answers = (name: string) =>
     facts.some(({ host, error }) => host.name === name && error === undefined);
   const master = masters.find(({ host }) => answers(host.name));
-  if (!master) return [notChecked("no master answers by ssh", "see the finding hosts")];
+  if (!master) return [notChecked("no control plane node answers by ssh", "see the finding hosts")];
   const parameters = Object.entries({ ...access.checks, workloads: "yes" }).map(
     ([key, value]) => `${key}=${value}`,
   );

@@ -47,7 +47,7 @@ function hosts(unreachable: readonly HostFacts[], all: readonly HostFacts[]): Fi
   return fail(
     "hosts",
     `unreachable: ${names(silent)} (${reason})${alive.length > 0 ? `; ${unread}` : ""}`,
-    `switch the host on, or look at its console; then: ${ssh(first)} uptime; if it is dead for good: docs/operations/dead-host.md`,
+    `switch the host on, or look at its console; then: ${ssh(first)} uptime; if it is permanently lost: docs/operations/dead-host.md`,
   );
 }
 
@@ -190,7 +190,7 @@ function backup(facts: readonly HostFacts[], now: number): Finding {
   if (!withSnapshots.some(({ backup: own }) => "stored" in own)) {
     return warn(
       "backup",
-      `${age(now - taken)} old, on the hosts of etcd only: if their disks are lost, the cluster is lost`,
+      `${age(now - taken)} old, on the etcd hosts only: if their disks are lost, the cluster is lost`,
       "configure a remote store, etcd.backup.s3 or etcd.backup.ssh, then: pulumi up",
     );
   }

@@ -58,10 +58,10 @@ export function siteOf(
     throw new Error(
       "the API needs an address. Next: add --vip with a free address in the hosts' subnet, or --load-balancer with that of your own",
     );
-  check("the API's address", endpoint.address, endpoint.external ? checkAddressOrName : checkIpv4);
+  check("the VIP", endpoint.address, endpoint.external ? checkAddressOrName : checkIpv4);
   if (hosts.some((host) => [host.address, host.ssh.address].includes(endpoint.address)))
     throw new Error(
-      `the API's address ${endpoint.address} is a host's own. Next: add --vip with a free address in the hosts' subnet`,
+      `the VIP ${endpoint.address} is a host's own. Next: add --vip with a free address in the hosts' subnet`,
     );
   const { dnsName } = options;
   if (dnsName === undefined) return { ...site, hosts, endpoint };

@@ -109,7 +109,7 @@ async function answering(masters: readonly Remote[]): Promise<Remote> {
     master.close();
     if (await answersBySsh(master)) return master;
   }
-  throw new Error("no master answers by ssh. Next: ha health");
+  throw new Error("no control plane node answers by ssh. Next: ha health");
 }
 
 /**

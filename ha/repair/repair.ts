@@ -93,6 +93,6 @@ async function certificates(hosts: Hosts, progress: Progress, dryRun: boolean): 
     );
   if (failed.length > 0)
     throw new Error(
-      `the certificates of some masters were not renewed: ${failed.join("; ")}. Next: ha repair certificates again`,
+      `the certificates of some control plane nodes were not renewed: ${failed.join("; ")}. Next: ha repair certificates again`,
     );
 }

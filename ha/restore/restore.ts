@@ -68,7 +68,7 @@ async function run(
   options: Options,
   progress: Progress,
 ): Promise<void> {
-  const reachable = await progress.stage("masters and hosts of etcd reached", () =>
+  const reachable = await progress.stage("control plane nodes and etcd hosts reached", () =>
     reachableHosts(hosts, options),
   );
   const { members, leftOut } = reachable;

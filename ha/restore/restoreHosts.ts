@@ -36,7 +36,7 @@ export async function reachableHosts(
   const unknown = without.filter((name) => !all.some(({ host }) => host.name === name));
   if (unknown.length > 0)
     throw new Error(
-      `--without names hosts that are neither masters nor hosts of etcd: ${unknown.join(", ")}. Next: ha restore --help`,
+      `--without names hosts that are neither control plane nodes nor etcd hosts: ${unknown.join(", ")}. Next: ha restore --help`,
     );
   const answers = await hosts.each(
     async (remote) => !without.includes(remote.host.name) && (await answersBySsh(remote)),
@@ -50,10 +50,10 @@ export async function reachableHosts(
   };
   if (reachable.members.length < quorum(members.length))
     throw new Error(
-      `only ${reachable.members.length} of ${members.length} hosts of etcd are reachable, without ${reachable.leftOut.join(", ")}: ` +
+      `only ${reachable.members.length} of ${members.length} etcd hosts are reachable, without ${reachable.leftOut.join(", ")}: ` +
         "a restored etcd needs more than half. Next: start those hosts",
     );
-  if (reachable.masters.length === 0) throw new Error("no master answers. Next: start one");
+  if (reachable.masters.length === 0) throw new Error("no control plane node answers. Next: start one");
   if (yes && reachable.leftOut.length > without.length)
     throw new Error(
       `no answer by ssh: ${reachable.leftOut.filter((name) => !without.includes(name)).join(", ")}. ` +
@@ -63,7 +63,7 @@ export async function reachableHosts(
   if (hosts.access.topology === "external") return { ...reachable, masters: installed };
   if (installed.length < quorum(members.length))
     throw new Error(
-      "most masters were reinstalled, so there is no etcd to restore into. Next: docs/operations/masters-lost.md",
+      "most control plane nodes were reinstalled, so there is no etcd to restore into. Next: docs/operations/masters-lost.md",
     );
   return { ...reachable, masters: installed, members: installed };
 }

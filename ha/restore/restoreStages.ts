@@ -98,7 +98,7 @@ export async function finish(
     );
   progress.say(
     masters.length === 0
-      ? "no master has a control plane yet. Next: pulumi up"
+      ? "no control plane node has a control plane yet. Next: pulumi up"
       : "objects that the stack created after the snapshot may be missing. Next: pulumi up --refresh",
   );
 }

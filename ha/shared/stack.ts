@@ -60,7 +60,7 @@ export async function outputsSoFar({
     throw failure(
       "the stack's outputs can't be read",
       errors,
-      "run ha in the folder of Pulumi.yaml, or select the stack by --stack NAME; pulumi stack ls lists all",
+      "run ha in the directory of Pulumi.yaml, or select the stack by --stack NAME; pulumi stack ls lists all",
     );
   const outputs = JSON.parse(output) as Partial<Outputs & { builtWith: BuiltWith }>;
   // Refuses the stack of a later release, whose scripts on the hosts may expect other calls.

@@ -205,7 +205,7 @@ describe("program of a stack", () => {
       assert.ok(pulumi.RunError.isInstance(error));
       assert.match(
         error.message,
-        /network\.podCidr: 10\.200\.0\.0\/16 was 10\.244\.0\.0\/16[^]*cure: take the change/,
+        /network\.podCidr: 10\.200\.0\.0\/16 was 10\.244\.0\.0\/16[^]*fix: take the change/,
       );
       return true;
     });

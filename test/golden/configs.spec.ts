@@ -34,7 +34,7 @@ const MIRRORED = parseCluster(
 const RENDERED: Record<string, string> = {
   "kubeadm-init.yaml": initConfig(EXTERNAL),
   "kubeadm-init.yaml stacked, against external": `${lineDiff(initConfig(EXTERNAL), initConfig(STACKED))}\n`,
-  "kubeadm-join.yaml of a master": masterJoinConfig(EXTERNAL),
+  "kubeadm-join.yaml of a control plane node": masterJoinConfig(EXTERNAL),
   "kubeadm-join.yaml of a worker": workerJoinConfig(EXTERNAL),
   "kubeadm-token.yaml": workerTokenConfig(EXTERNAL),
   "admission.yaml": ADMISSION,

@@ -10,7 +10,7 @@ check_api() {
   if answer=$(ready "$server" 2>&1); then
     finding ok api "$where answers /readyz within $(((${EPOCHREALTIME/./} - ${from/./}) / 1000)) ms"
   else
-    finding fail api "$where/readyz: $(last_line "$answer")" "kubectl get --raw '/readyz?verbose'; on the masters: journalctl -u kubelet -n 50"
+    finding fail api "$where/readyz: $(last_line "$answer")" "kubectl get --raw '/readyz?verbose'; on the control plane nodes: journalctl -u kubelet -n 50"
   fi
   IFS=, read -ra masters <<<"${param[masters]:-}"
   [ "${#masters[@]}" -gt 0 ] || return 0
@@ -24,7 +24,7 @@ check_api() {
   done
   if [ "${#silent[@]}" -gt 0 ]; then
     finding fail api-servers "$((${#masters[@]} - ${#silent[@]})) of ${#masters[@]} are ready; $(listed "${silent[@]}")" \
-      "on that master: journalctl -u kubelet -n 50; ls /var/log/pods/kube-system_kube-apiserver-*/*"
+      "on that control plane node: journalctl -u kubelet -n 50; ls /var/log/pods/kube-system_kube-apiserver-*/*"
   else
     finding ok api-servers "${#masters[@]} of ${#masters[@]} are ready"
   fi
@@ -102,7 +102,7 @@ look_at_nodes() {
     [ -n "${seen[$expected]:-}" ] || missing+=("$expected")
   done
   if [ "${#missing[@]}" -gt 0 ]; then
-    finding fail nodes "not in the cluster: $(listed "${missing[@]}")" "on that host: journalctl -u kubelet -n 50. If pulumi up has removed it: run pulumi up without its lines, then add it again"
+    finding fail nodes "not in the cluster: $(listed "${missing[@]}")" "on that host: journalctl -u kubelet -n 50. If pulumi up has removed it: run pulumi up without its entry, then add it again"
   elif [ -n "$network" ] && [ "${#without_network[@]}" -gt 0 ] && [ "${#without_network[@]}" -eq "${#down[@]}" ]; then
     # A new or rebooted node has none for up to a minute. Later, deleting the pod of the network helps, as the new one writes the configuration.
     finding fail nodes "not Ready, as the runtime has no configuration of the pod network: $(listed "${without_network[@]}")" \

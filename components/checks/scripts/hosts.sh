@@ -16,7 +16,7 @@ check_etcd() {
   IFS=, read -ra members <<<"${param[etcd]:-}"
   if [ "${#members[@]}" -eq 0 ] || [ ! -r "$key" ]; then
     finding warn etcd "not checked: $([ -r "$key" ] && echo "no members were named" || echo "no client certificate at $cert")" \
-      "run it on a master, with etcd=ADDRESS,..."
+      "run it on a control plane node, with etcd=ADDRESS,..."
     return
   fi
   ask() { curl -sS --max-time 5 --cacert "$ca" --cert "$cert" --key "$key" "$@"; }
@@ -38,7 +38,7 @@ check_etcd() {
   done
   healthy=$((${#members[@]} - ${#bad[@]})) needed=$(quorum_of "${#members[@]}")
   if [ "${#bad[@]}" -gt 0 ]; then
-    finding fail etcd "$(listed "${bad[@]}")" "on that host: journalctl -u etcd -n 50, or on a master the files of etcd below /var/log/pods"
+    finding fail etcd "$(listed "${bad[@]}")" "on that host: journalctl -u etcd -n 50, or on a control plane node the files of etcd below /var/log/pods"
   else
     finding ok etcd "$healthy of $healthy members are healthy"
   fi
@@ -104,7 +104,7 @@ check_certificates() {
     timeout 5 openssl s_client -connect "$file" </dev/null 2>/dev/null | certificate_end "the API server's at $file"
   } | sort -n >"$work/ends"
   if [ ! -s "$work/ends" ]; then
-    finding warn certificates "none can be seen from here" "run it on a master"
+    finding warn certificates "none can be seen from here" "run it on a control plane node"
     return
   fi
   read -r days file <"$work/ends"

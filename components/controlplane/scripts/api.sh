@@ -18,7 +18,7 @@ phase_api_start() {
 
 # await_api_server SECONDS PAUSE: waits until this master's API server is ready.
 await_api_server() {
-  retry "$1" "$2" master_answers || die "this master's API server is not ready" \
+  retry "$1" "$2" master_answers || die "this control plane node's API server is not ready" \
     "etcd can't be reached, or the server can't start" "on the host: journalctl -u kubelet -n 50; ls /var/log/pods"
 }
 

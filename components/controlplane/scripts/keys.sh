@@ -11,7 +11,7 @@ readonly ENCRYPTION=/etc/kubernetes/ha/encryption.yaml
 same_keys() {
   local key
   for key in "$(cat "$PKI/sa.key")" "$(first_key secret <"$ENCRYPTION")"; do
-    [[ $secrets == *"$key"* ]] || die "the stack has other keys than this master" \
+    [[ $secrets == *"$key"* ]] || die "the stack has other keys than this control plane node" \
       "the state of the stack that built this cluster is lost, and this stack is new" "ha adopt, then pulumi up again"
   done
   same_cas "$PKI"/{ca,front-proxy-ca,etcd/ca}.crt

@@ -10,7 +10,7 @@ cluster_found() {
     cluster_answers
   else
     retry 180 1 cluster_answers || die "no API server answers at $ENDPOINT" \
-      "the first master failed, or the load balancer is down" "on the host: curl --cacert $PKI/ca.crt https://$ENDPOINT/readyz"
+      "the first control plane node failed, or the load balancer is down" "on the host: curl --cacert $PKI/ca.crt https://$ENDPOINT/readyz"
   fi
 }
 
@@ -37,7 +37,7 @@ no_other_cluster() {
     for port in "${ports[@]}"; do
       code=0
       error=$(timeout 3 bash -c "exec 8<>/dev/tcp/$other/$port" 2>&1) || code=$?
-      [[ $error == *"Connection refused"* ]] || die "the master $other $([ "$code" -eq 0 ] && echo "listens" || echo "does not answer") on port $port, yet $ENDPOINT does not answer as a cluster" \
+      [[ $error == *"Connection refused"* ]] || die "the control plane node $other $([ "$code" -eq 0 ] && echo "listens" || echo "does not answer") on port $port, yet $ENDPOINT does not answer as a cluster" \
         "the load balancer, etcd's quorum or the network between is down" "repair that first, then pulumi up again"
     done
   done
@@ -47,7 +47,7 @@ no_other_cluster() {
   # Counts the keys below "/registry/".
   keys=$(etcd_range '{"key":"L3JlZ2lzdHJ5Lw==","range_end":"L3JlZ2lzdHJ5MA==","count_only":true}' count)
   [ -z "$keys" ] || etcd_is_ours || die "etcd holds $keys objects of another cluster, or of a build that never ended" \
-    "the masters were reinstalled before their first build ended" "to begin with an empty cluster: pulumi destroy, then pulumi up"
+    "the control plane nodes were reinstalled before their first build ended" "to begin with an empty cluster: pulumi destroy, then pulumi up"
 }
 
 # etcd_is_ours: true if the data in external etcd is this cluster's.

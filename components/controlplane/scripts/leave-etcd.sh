@@ -26,7 +26,7 @@ undeclared_members_leave() {
 }
 
 find_members() {
-  retry 30 1 cluster_answers_at "${param[members]}" || die "no member of etcd answers" "most members are down" "ha etcd status"
+  retry 30 1 cluster_answers_at "${param[members]}" || die "no etcd member answers" "most members are down" "ha etcd status"
 }
 
 # member_of NAME: prints the ID of the member on this host; nothing if there is none.

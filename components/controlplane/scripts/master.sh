@@ -84,8 +84,8 @@ master_update() {
     if retry 30 1 master_answers; then
       step "namespace" retry 60 2 own_namespace
       step "turn" lease_take restart-master 1
-      step "other masters" retry 300 2 others_answer || die \
-        "this master has to restart, and no other API server is ready to serve meanwhile" "the other masters are down" \
+      step "other control plane nodes" retry 300 2 others_answer || die \
+        "this control plane node has to restart, and no other API server is ready to serve meanwhile" "the other control plane nodes are down" \
         "repair one of them, then pulumi up again"
     fi
     node_restart control_plane_update

@@ -64,7 +64,7 @@ phase_remove() {
   note_nodes ${param[nodes]//,/ }
   # Pulumi can't wipe these hosts, and its own error would not name the way out.
   [ "${#unreachable[@]}" -eq 0 ] || die "${unreachable[*]} left the cluster, but can't be wiped" "the host is dead" \
-    "if it is dead for good, put its lines back into the config with 'lost: true'; otherwise start it; then pulumi up again"
+    "if it is permanently lost, put its entry back into the config with 'lost: true'; otherwise start it; then pulumi up again"
 }
 
 # Runs with `pulumi destroy`, before any host is wiped: without the note the hosts need not leave one after the other.
@@ -114,7 +114,7 @@ refuse_removed_hosts() {
 
 removal_has_begun() {
   die "$1 is in the config, but its removal has begun" "an edit of the hosts was taken back after a pulumi up that did not end" \
-    "delete its lines, or add 'lost: true' if the host is dead, and run pulumi up; then you can add the host again"
+    "delete its entry, or add 'lost: true' if the host is dead, and run pulumi up; then you can add the host again"
 }
 
 # listed NAME LIST: true if the list, whose names are separated by commas, has the name.

@@ -20,8 +20,8 @@ stacked_snapshot() {
     "a wrong name in $BEGIN_WITH" "on this host: $BACKUP_PROGRAM list" ;;
   *)
     newest=$(saved_before)
-    [ -z "$newest" ] || die "the remote store holds snapshots of this cluster, the newest $newest, but no master has its data" \
-      "all masters were reinstalled" \
+    [ -z "$newest" ] || die "the remote store holds snapshots of this cluster, the newest $newest, but no control plane node has its data" \
+      "all control plane nodes were reinstalled" \
       "on this host: echo $newest >$BEGIN_WITH (or 'echo nothing', for an empty cluster), then pulumi up again"
     return
     ;;

@@ -8,7 +8,7 @@ set -euo pipefail
 release_volumes() {
   # A node counts as dead after its kubelet has not reported for 40 to 50 s.
   retry 90 2 node_is Unknown "$1" || die "$1 has 'lost: true' in the config, but its kubelet reports" \
-    "the host is alive" "switch it off; or delete 'lost: true' and run pulumi up. To remove the host then, delete its lines and run pulumi up again"
+    "the host is alive" "switch it off; or delete 'lost: true' and run pulumi up. To remove the host then, delete its entry and run pulumi up again"
   # Kubernetes reads only the key. The value tells this taint from one that an operator has set.
   api_kubectl taint node "$1" --overwrite node.kubernetes.io/out-of-service=lost:NoExecute
 }
@@ -60,7 +60,7 @@ volumes_can_go() {
   while read -r namespace claim _ pod ready; do
     set=$namespace/${pod%-*}
     [ "$ready" -gt "${replicas[$set]:-0}" ] || die "$* can't be removed, as the volume of the claim $namespace/$claim is on a disk there, and no other replica has the data" \
-      "it is a local volume" "exchange workers with its replicas one after the other; if the host is dead for good, put its lines back with 'lost: true'; \
+      "it is a local volume" "replace workers with its replicas one after the other; if the host is permanently lost, put its entry back with 'lost: true'; \
 if the data may go: kubectl -n $namespace delete pvc $claim --wait=false; then pulumi up again"
   done <<<"${volumes%$'\n'}"
 }

@@ -153,7 +153,7 @@ etcd_has_its_data() {
   fi
   die "etcd's data is gone from this host${newest:+, and the remote store holds snapshots of this cluster, the newest $newest}" \
     "the host was reinstalled, or has another disk" \
-    "if the other members still run: ha etcd rejoin ${param[host]}; if most lost their data: ha restore; for an empty cluster: echo nothing >$BEGIN_WITH on every host of etcd; then pulumi up again"
+    "if the other members still run: ha etcd rejoin ${param[host]}; if most lost their data: ha restore; for an empty cluster: echo nothing >$BEGIN_WITH on every etcd host; then pulumi up again"
 }
 
 # etcd_start: starts the member if it does not run. It does not wait for the end of the start, which needs the other members.
@@ -174,7 +174,7 @@ etcd_restart() {
   # If another member is down, the restart of a healthy one would cost the quorum.
   ! etcd_healthy || retry 120 0.3 etcd_cluster_healthy || die "etcd has a new config, but not all of its members are healthy" \
     "another member is down, and a restart of this one would cost the quorum" \
-    "repair that member, or, if its host is dead for good, remove it; on any etcd host: set -a; . /etc/etcd/etcdctl.env; etcdctl endpoint health --cluster; etcdctl member list; etcdctl member remove ID; then pulumi up again"
+    "repair that member, or, if its host is permanently lost, remove it; on any etcd host: set -a; . /etc/etcd/etcdctl.env; etcdctl endpoint health --cluster; etcdctl member list; etcdctl member remove ID; then pulumi up again"
   rm -f "$STATE_DIR/applied/etcd.service"
   systemctl restart etcd.service || die "etcd does not start with its new config: $(why_not etcd)" \
     "that error" "on the host: journalctl -u etcd -n 50"

@@ -20,17 +20,17 @@ phase_rejoin() {
 # cluster_join ADDRESSES: adds this host's member to the cluster as a learner, which has no vote, starts it, and gives it its vote when it has
 # copied the data. ADDRESSES: all hosts that have a member by the config, separated by commas.
 cluster_join() {
-  step "find members" retry 30 1 cluster_answers_at "$1" || die "no member of etcd answers at $1" "most members are down" "ha etcd status"
+  step "find members" retry 30 1 cluster_answers_at "$1" || die "no etcd member answers at $1" "most members are down" "ha etcd status"
   step "add" retry 60 2 member_add "$1" || die "etcd takes no new member: $refusal" \
     "another member is down, and a new one would cost the quorum" \
-    "ha etcd status; repair that member, or write 'lost: true' into its host's lines; then pulumi up again"
+    "ha etcd status; repair that member, or write 'lost: true' into its host's entry; then pulumi up again"
   step "start" member_join "$(initial_cluster)"
   member_gets_vote
 }
 
 # member_gets_vote: waits until the member has copied the data, which may be 8 GiB, and may vote.
 member_gets_vote() {
-  step "copy" retry 900 0.5 member_promote || die "the new member of etcd does not catch up with its peers: $refusal" \
+  step "copy" retry 900 0.5 member_promote || die "the new etcd member does not catch up with its peers: $refusal" \
     "its disk or the network is slow" "on the host: journalctl -u etcd -n 50; then pulumi up again"
 }
 

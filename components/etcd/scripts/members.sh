@@ -53,7 +53,7 @@ member_healthy() {
 member_may_go() {
   ! member_is_needed || die "this host was not wiped, as its member still votes in etcd" \
     "an earlier 'pulumi up' ended before it had removed the member, or most members are down" \
-    "put the host's lines back into the config, pulumi up, then delete them again; or, to wipe it all the same, on this host: pkill -x etcd, and then the same command again"
+    "put the host's entry back into the config, pulumi up, then delete it again; or, to wipe it all the same, on this host: pkill -x etcd, and then the same command again"
 }
 
 # member_is_needed: true if this host's member answers and has the ConfigMap `hosts`, which `pulumi destroy` deletes first (remove-hosts.sh).

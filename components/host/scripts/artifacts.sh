@@ -40,7 +40,7 @@ download() {
     if [ "$sum" != "$2" ]; then
       rm -f "$file.part"
       die "$ARTIFACT_BASE/$1 has sha256 $sum, pinned is $2" "the file was changed, or a proxy answered in its place" \
-        "don't use it; compare with the publisher's sum"
+        "don't use it; compare with the publisher's checksum"
     fi
     mv -f "$file.part" "$file"
   fi

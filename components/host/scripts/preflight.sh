@@ -106,7 +106,7 @@ preflight_etcd() {
   preflight_disk "$data" 1024
   if [ -d "$data/member" ]; then
     problem "$data/member exists already" \
-      "the host was a member of etcd before" "if that data may go: rm -rf $data/member, then pulumi up again"
+      "the host was an etcd member before" "if that data may go: rm -rf $data/member, then pulumi up again"
   else
     preflight_empty "$data" "another etcd has its data there, or the disk serves other purposes too"
   fi

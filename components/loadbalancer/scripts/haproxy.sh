@@ -20,7 +20,7 @@ lb_haproxy() {
     "its socket does not answer" "on the host: journalctl -u haproxy -n 50"
   # An error here stops the change before the other load balancer, which still works.
   [ -z "$was_live" ] || retry 30 0.3 "$LB_LIVE" || die "with the new config HAProxy sees no live API server: $(why_not haproxy)" \
-    "a master's address or the CA is wrong, or the API went down meanwhile" "on the host: journalctl -u haproxy -n 50"
+    "a control plane node's address or the CA is wrong, or the API went down meanwhile" "on the host: journalctl -u haproxy -n 50"
 }
 
 # lb_check_haproxy FILE: lets HAProxy check a new config, with the new CA.

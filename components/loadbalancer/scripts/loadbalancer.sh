@@ -65,8 +65,8 @@ phase_wipe() {
   if ! retry 5 0.3 lb_not_needed; then
     systemctl enable --quiet --now keepalived.service
     # `pulumi destroy` wipes the API servers at the same time, which takes longer on busy hosts. Meanwhile this host serves again.
-    retry 60 1 lb_api_is_gone || die "this host was not wiped, as no other load balancer takes the API's address $LB_VIP" \
-      "the other one is down" "repair it, or write 'lost: true' into its lines and add another one; then pulumi up again"
+    retry 60 1 lb_api_is_gone || die "this host was not wiped, as no other load balancer takes the VIP $LB_VIP" \
+      "the other one is down" "repair it, or write 'lost: true' into its entry and add another one; then pulumi up again"
     systemctl disable --quiet --now keepalived.service
   fi
   systemctl disable --quiet --now haproxy.service 2>/dev/null || true

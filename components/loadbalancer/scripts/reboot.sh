@@ -5,7 +5,7 @@ set -euo pipefail
 
 # Succeeds if this load balancer has the VIP, or would take it over.
 phase_ready() {
-  "$LB_LIVE" || die "HAProxy finds no live API server" "it does not run, or the masters are down" \
+  "$LB_LIVE" || die "HAProxy finds no live API server" "it does not run, or the control plane nodes are down" \
     "on the host: journalctl -u haproxy -n 50"
   # A state from before the boot says nothing.
   if ! systemctl is-active --quiet keepalived || [ "$(stat -c %Y "$LB_STATE")" -lt "$(boot_time)" ] ||

@@ -121,7 +121,7 @@ node_unchanged() {
   [ -e "$STATE_DIR/built" ] || return 0
   while IFS=$'\t' read -r setting was now; do
     die "this node was built with $setting $was, the config says $now" \
-      "the config was changed on a living cluster, and up can't change that" \
+      "the config was changed on a running cluster, and up can't change that" \
       "take the change back; or pulumi destroy, then pulumi up with the new value"
   done < <(embedded built | awk -F'\t' 'NR == FNR { was[$1] = $2; next } ($1 in was) && was[$1] != $2 { print $1 "\t" was[$1] "\t" $2 }' "$STATE_DIR/built" -)
 }

@@ -11,7 +11,7 @@ node_may_go() {
   ! cluster_goes_on || [ -z "$(wipe_kubectl get node "${param[host]}" -o name)" ] ||
     die "this host was not wiped, as it is still a node of the cluster" \
       "an earlier 'pulumi up' ended before it had removed the node" \
-      "put the host's lines back into the config, pulumi up, then delete them again; or, to wipe it all the same: kubectl -n ha-kubernetes delete configmap hosts"
+      "put the host's entry back into the config, pulumi up, then delete it again; or, to wipe it all the same: kubectl -n ha-kubernetes delete configmap hosts"
 }
 
 # node_wipe [MORE]: removes everything that belongs to a node. MORE: a function to call after all containers have stopped.

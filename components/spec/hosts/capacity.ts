@@ -22,7 +22,7 @@ export function* capacity(config: ClusterConfig): Generator<RuleProblem> {
       const { least, advised, unit } = MASTER[key];
       const size = host[key];
       if (size === undefined || size >= least) continue;
-      const message = `is less than the ${least} ${unit} that a master needs`;
+      const message = `is less than the ${least} ${unit} that a control plane node needs`;
       yield warning(`hosts[${i}].${key}`, size, message, `give it ${least} or more (${advised} advised)`);
     }
   }

@@ -55,7 +55,7 @@ function changedHost(host: HostSpec, old: RecordedHost): Problem[] {
   }
   if (roleNames(host) === roleNames(old)) return [];
   const message = `was ${roleNames(old)} when the cluster was built, and a host keeps its roles`;
-  const cure = "take the change back, or delete the host's lines, run `pulumi up`, and add it again";
+  const cure = "take the change back, or delete the host's entry, run `pulumi up`, and add it again";
   return [{ path, value: roleNames(host), message, cure }];
 }
 
@@ -64,8 +64,8 @@ function takenAddress({ name, address }: HostSpec, owner: RecordedHost | undefin
   if (!owner) return [];
   const message = `is the address of ${owner.name}, which has not left the cluster`;
   const cure =
-    `write the name ${owner.name} again; for another machine, first delete the lines of ${owner.name} and run \`pulumi up\`, ` +
-    "or keep them with `lost: true` if it is dead";
+    `write the name ${owner.name} again; for another machine, first delete the entry of ${owner.name} and run \`pulumi up\`, ` +
+    "or keep it with `lost: true` if it is dead";
   return [{ path: `hosts (${name})`, value: address, message, cure }];
 }
 
@@ -86,7 +86,7 @@ function allExchanged(
   const message = "has none of the hosts that the cluster runs on";
   const cure =
     living.length > 0
-      ? `keep ${living.at(-1)} for now, and exchange it with the next pulumi up`
+      ? `keep ${living.at(-1)} for now, and replace it with the next pulumi up`
       : "read docs/operations/masters-lost.md";
   const value = hosts.map(({ name, address }) => `${name} ${address}`).join(", ");
   return [{ path: HOST_LISTS[role], value, message, cure }];

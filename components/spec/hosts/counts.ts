@@ -8,7 +8,7 @@ import { etcdRole } from "./etcdHosts";
 /** Numbers of hosts; with stacked topology the masters are the etcd members. */
 type Counts = Readonly<Record<"masters" | "workers" | "etcdMembers", number>>;
 
-const NOUNS = { masters: "master", workers: "worker", etcdMembers: "etcd member" } as const;
+const NOUNS = { masters: "control plane node", workers: "worker", etcdMembers: "etcd member" } as const;
 
 /** Topology and numbers of hosts against the profile. */
 export function* counts(config: ClusterConfig, living: boolean): Generator<RuleProblem> {
@@ -28,7 +28,7 @@ export function* counts(config: ClusterConfig, living: boolean): Generator<RuleP
   yield* inRange(config, "workers", seen, topology, living);
   if (!stacked) yield* inRange(config, "etcdMembers", seen, topology, living);
   if (stacked && etcd > 0) {
-    const message = "with role etcd, but stacked topology runs etcd on the masters";
+    const message = "with role etcd, but stacked topology runs etcd on the control plane nodes";
     yield onHosts("error", plural(etcd, "host"), message, "delete them, or write topology: external");
   }
   yield* evenMembers(profile, seen, stacked, living);
@@ -60,7 +60,7 @@ function* inRange(
     return;
   }
   if (living && count === 0) {
-    const cure = "put one back: all can be exchanged, but not by one pulumi up";
+    const cure = "put one back: all can be replaced, but not by one pulumi up";
     yield onHosts("error", seen, "would leave nothing to run the cluster or to repair it from", cure);
     return;
   }
@@ -101,7 +101,7 @@ function* evenMembers(
   }
   if (!stacked && isEven(masters) && within(masters, profile.masters)) {
     const message = "are an even number, which is allowed with external etcd, but not tried";
-    yield onHosts("warning", plural(masters, "master"), message, `use ${masters - 1} or ${masters + 1}`);
+    yield onHosts("warning", plural(masters, NOUNS.masters), message, `use ${masters - 1} or ${masters + 1}`);
   }
 }
 

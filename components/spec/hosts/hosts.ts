@@ -112,7 +112,7 @@ function* lostHosts({ hosts }: ClusterConfig, living: boolean): Generator<RulePr
   if (living) return;
   for (const [i, { lost }] of hosts.entries())
     if (lost === true)
-      yield error(`hosts[${i}].lost`, lost, "in a cluster that is not built yet", "delete the host's lines");
+      yield error(`hosts[${i}].lost`, lost, "in a cluster that is not built yet", "delete the host's entry");
 }
 
 /** No two hosts share a name or an address. A replacement may have the address of a lost host. */

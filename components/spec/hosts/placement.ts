@@ -26,7 +26,7 @@ export function* placement(config: ClusterConfig, living: boolean): Generator<Ru
   const groups: Group[] = [
     { noun: "etcd member", hosts: hostsOf(config, "etcd"), hasQuorum: true, loss: STOPS, mustSpread: true },
     {
-      noun: "master",
+      noun: "control plane node",
       hosts: hostsOf(config, "master"),
       hasQuorum: stacked,
       loss: stacked ? STOPS : NO_API,

@@ -12,7 +12,7 @@ export function checkFolder(text: string): ValueError | undefined {
   return !SYSTEM_FOLDERS.test(text)
     ? undefined
     : {
-        message: "is a folder of the host's system",
+        message: "is a directory of the host's system",
         cure: "choose one that holds nothing else, such as /var/lib/local-path",
       };
 }
@@ -58,7 +58,7 @@ export function checkPrefix(text: string): ValueError | undefined {
   return /^[\w.-]+(\/[\w.-]+)*$/.test(text)
     ? undefined
     : {
-        message: "is not a folder in a bucket (letters, digits, - _ and ., no slash at either end)",
+        message: "is not a directory in a bucket (letters, digits, - _ and ., no slash at either end)",
         cure: "write it like clusters/prod",
         meant: withoutLastSlash(text).replace(/^\//, ""),
       };

@@ -27,7 +27,7 @@ spec:
   automountServiceAccountToken: false
   terminationGracePeriodSeconds: 1
   securityContext: {runAsNonRoot: true, runAsUser: 65532, seccompProfile: {type: RuntimeDefault}}
-  # On a master, because tests drain workers.
+  # On a control plane node, because tests drain workers.
   nodeSelector: {node-role.kubernetes.io/control-plane: ""}
   tolerations: [{operator: Exists}]
   containers:

@@ -44,7 +44,7 @@ export async function assertOneCluster(): Promise<void> {
   const inits = await Promise.all(
     MASTERS.map((host) => runOn(host, "grep -cx -e '-- init' /var/log/ha-kubernetes/apply.log || true")),
   );
-  assert.deepEqual(inits, ["1", "0", "0"], "runs of kubeadm init in the masters' logs");
+  assert.deepEqual(inits, ["1", "0", "0"], "runs of kubeadm init in the control plane nodes' logs");
   const nodes = await kubectl(
     "get",
     "nodes",

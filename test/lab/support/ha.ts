@@ -57,7 +57,9 @@ export async function health(): Promise<{ code: number | null; findings: Cause[]
 export function assertNothingBroken(): Promise<void> {
   return eventually(120, async () => {
     // The hosts share the machine's disk, which may be full for other reasons.
-    const broken = (await health()).findings.filter(({ verdict, check }) => verdict === "fail" && check !== "disks");
+    const broken = (await health()).findings.filter(
+      ({ verdict, check }) => verdict === "fail" && check !== "disks",
+    );
     assert.deepEqual(broken, []);
   });
 }

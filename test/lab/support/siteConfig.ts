@@ -18,7 +18,8 @@ export async function useSite(file: string, more: object = {}): Promise<void> {
     // The machine's kernel may lack IP-in-IP.
     const network = group(site, "network");
     if (network?.["cni"] === "kube-router") network["encapsulation"] = "None";
-    for (const key of Object.keys(cluster)) if (!OF_THE_LAB.includes(key)) Reflect.deleteProperty(cluster, key);
+    for (const key of Object.keys(cluster))
+      if (!OF_THE_LAB.includes(key)) Reflect.deleteProperty(cluster, key);
     Object.assign(cluster, site, more);
   });
 }

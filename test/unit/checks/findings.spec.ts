@@ -2,7 +2,12 @@ import { strict as assert } from "node:assert";
 import { findingsTable, parseFindings, verdictOf, type Finding } from "../../../components/checks/findings";
 
 const ok: Finding = { verdict: "ok", check: "nodes", seen: "all 6 nodes are Ready", next: "" };
-const warn: Finding = { verdict: "warn", check: "etcd", seen: "not checked", next: "run it on a master" };
+const warn: Finding = {
+  verdict: "warn",
+  check: "etcd",
+  seen: "not checked",
+  next: "run it on a control plane node",
+};
 const fail: Finding = { verdict: "fail", check: "pod-network", seen: "m1 can't reach w1", next: "ip route" };
 
 describe("parseFindings", () => {

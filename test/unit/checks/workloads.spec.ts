@@ -74,7 +74,7 @@ describe("checks.sh, of what others run on the cluster", () => {
   it("warns of full nodes", () => {
     assert.equal(look("resources", { pressure: ["w1 DiskPressure"] }), "warn w1 DiskPressure");
     const usage = ["m1 200m 10% 1000Mi 30%", "w1 1900m 95% 2000Mi 60%"];
-    assert.equal(look("resources", { usage }, "metrics=yes"), "warn w1 uses 95% of its processors");
+    assert.equal(look("resources", { usage }, "metrics=yes"), "warn w1 uses 95% of its CPUs");
   });
 
   it("names the alerts that fire", () => {

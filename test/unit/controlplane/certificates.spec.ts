@@ -48,7 +48,7 @@ describe("kubeadm's certificates on a master", () => {
     ["stay in a new cluster", 1095, 0],
     ["stay in a young cluster that a new stack has taken over", 1070, 0],
     ["are renewed when Pulumi has renewed its own", 179, 1],
-    ["are renewed on a master that joined a year after the others", 540, 1],
+    ["are renewed on a control plane node that joined a year after the others", 540, 1],
   ] as const)
     it(title, async () => {
       const { status, stderr } = await run("master_update; master_update", days);

@@ -58,13 +58,13 @@ describe("price of a change of hosts", () => {
   it("says what could not be judged, and why", () => {
     const { lines, refusal } = price(without(["master-1", "worker-2"], STACKED), {
       nodes: [],
-      problem: "no master answers",
+      problem: "no control plane node answers",
     });
     equal(refusal, undefined);
     deepEqual(lines, [
       "Hosts: master-1, worker-2 leave",
-      "Not judged: votes in etcd; pods on master-1, worker-2",
-      "Reason: no master answers",
+      "Not checked: votes in etcd; pods on master-1, worker-2",
+      "Reason: no control plane node answers",
     ]);
   });
 
@@ -81,20 +81,20 @@ describe("price of a change of hosts", () => {
 
   it("is refused with the safe order if the API would lose its last load balancer", () => {
     const alone = without(["lb-1"], STACKED);
-    const { lines } = price(alone, { nodes: [], problem: "no master answers" });
-    deepEqual(lines.slice(1), ["Not judged: load balancer lb-2", "Reason: no master answers"]);
+    const { lines } = price(alone, { nodes: [], problem: "no control plane node answers" });
+    deepEqual(lines.slice(1), ["Not checked: load balancer lb-2", "Reason: no control plane node answers"]);
     equal(price(alone, { nodes: [], balancerAnswers: true }).refusal, undefined);
     equal(
       price(alone, { nodes: [], balancerAnswers: false }).refusal,
       "the API would lose its last load balancer, as lb-2 is down. Safe order: first start lb-2, then change the " +
-        "hosts. If it is dead for good, write `lost: true` into its lines, and keep the living one until `pulumi up` has built a new one",
+        "hosts. If it is permanently lost, write `lost: true` into its entry, and keep the running one until `pulumi up` has built a new one",
     );
   });
 
   it("is refused with the safe order if etcd would lose its quorum", () => {
     const exchange = withMaster4(without(["master-1"], STACKED));
     const order =
-      ". Safe order: first start master-3, then change the hosts. A host that is dead for good needs its lines in the config, " +
+      ". Safe order: first start master-3, then change the hosts. A host that is permanently lost needs its entry in the config, " +
       "with `lost: true`: then `up` takes it out before other hosts join or leave";
     equal(
       price(without(["master-1"], STACKED), members("1 2 !3")).refusal,

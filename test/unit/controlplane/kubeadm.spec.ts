@@ -248,7 +248,7 @@ describe("kubeadm's configuration", () => {
     const cases: Record<string, string> = {
       "init with external etcd": initConfig(EXTERNAL),
       "init with stacked etcd": initConfig(STACKED),
-      "join of a master": masterJoinConfig(EXTERNAL),
+      "join of a control plane node": masterJoinConfig(EXTERNAL),
       "join of a worker": workerJoinConfig(EXTERNAL),
       "token of a worker": workerTokenConfig(EXTERNAL),
     };

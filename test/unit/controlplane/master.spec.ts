@@ -61,13 +61,13 @@ describe("the first master, before it begins a cluster", () => {
   it("refuses a master that does not answer on etcd's port, with stacked etcd", async () => {
     const { status, stderr } = await check(STACKED, { 6443: "refused", 2379: "silent" });
     assert.equal(status, 70);
-    assert.match(stderr, /^h1: the master 192\.0\.2\.2 does not answer on port 2379, yet /);
+    assert.match(stderr, /^h1: the control plane node 192\.0\.2\.2 does not answer on port 2379, yet /);
   });
 
   it("refuses a master that is cut off, as it may still run", async () => {
     const { status, stderr } = await check(EXTERNAL, { 6443: "no route", 2379: "no route" });
     assert.equal(status, 70);
-    assert.match(stderr, /^h1: the master 192\.0\.2\.2 does not answer on port 6443, yet /);
+    assert.match(stderr, /^h1: the control plane node 192\.0\.2\.2 does not answer on port 6443, yet /);
   });
 
   for (const [whose, code] of [
@@ -93,10 +93,10 @@ describe("the first master, before it begins a cluster", () => {
     ["external", EXTERNAL],
     ["stacked", STACKED],
   ] as const) {
-    it(`refuses a master on which an API server listens, with ${title} etcd`, async () => {
+    it(`refuses a control plane node on which an API server listens, with ${title} etcd`, async () => {
       const { status, stderr } = await check(etcdEndpoints, { 6443: "open", 2379: "refused" });
       assert.equal(status, 70);
-      assert.match(stderr, /^h1: the master 192\.0\.2\.2 listens on port 6443, yet/);
+      assert.match(stderr, /^h1: the control plane node 192\.0\.2\.2 listens on port 6443, yet/);
     });
   }
 });

@@ -17,12 +17,12 @@ describe("unreachableHosts", () => {
       `it does not answer by ssh (${name}: no ssh connection to 127.0.0.1: connect ECONNREFUSED 127.0.0.1:1)`;
     const end = "otherwise start it. Then run pulumi up again";
     deepEqual(await unreachableHosts({ ...cluster, hosts }, before, undefined), [
-      `master-2 is the oldest master, where \`pulumi up\` runs the checks, but ${silent("master-2")}. ` +
-        `If it is dead for good, add \`lost: true\` to its lines; ${end}`,
+      `master-2 is the oldest control plane node, where \`pulumi up\` runs the checks, but ${silent("master-2")}. ` +
+        `If it is permanently lost, add \`lost: true\` to its entry; ${end}`,
       ...["master-1", "worker-3"].map(
         (name) =>
           `${name} has left the config, and has to be wiped, but ${silent(name)}. ` +
-          `If it is dead for good, put its lines back, with \`lost: true\`; ${end}`,
+          `If it is permanently lost, put its entry back, with \`lost: true\`; ${end}`,
       ),
     ]);
   });

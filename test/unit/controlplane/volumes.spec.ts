@@ -100,7 +100,7 @@ describe("volumes on the disks of nodes that leave, with a real API server", () 
     localVolumes(2, "w1", "w2");
     const { status, stderr } = await cluster.remove("m1");
     assert.equal(status, 70);
-    assert.match(stderr, /w1 w2 can't be removed, .* exchange workers with its replicas one after the other/);
+    assert.match(stderr, /w1 w2 can't be removed, .* replace workers with its replicas one after the other/);
     assert.equal(cluster.nodes(), "m1 w1 w2");
     cluster.api.asAdmin(["delete", "statefulset,pvc,pv", "--all", "--wait=false"]);
   });

@@ -138,10 +138,7 @@ describe("judgeHosts", () => {
     assert.equal(judged(replaced("e1", /taken\t.*/, `taken\t${old}`))["backup"]?.slice(0, 2), "ok");
     assert.equal(all(/taken\t.*/, `taken\t${old}`), "fail the last snapshot of etcd is 4 hours old");
     assert.equal(all(/stored\t.*/, `stored\t${old}`), "fail the remote store's last copy is 4 hours old");
-    assert.match(
-      all(/backup\t(stored|keys)\t.*/, "") ?? "",
-      /^warn 20 minutes old, on the hosts of etcd only/,
-    );
+    assert.match(all(/backup\t(stored|keys)\t.*/, "") ?? "", /^warn 20 minutes old, on the etcd hosts only/);
     assert.equal(all(/verified\t.*/, "verified\t0"), "warn no copy was ever verified");
     assert.equal(
       all(/keys\t.*/, "keys\t0"),

@@ -44,7 +44,7 @@ describe("choose", () => {
   it("refuses a host without a member", () => {
     assert.throws(
       () => choose("w1", members("healthy", "healthy")),
-      /w1 has no member of etcd; these hosts have one: e1, e2/,
+      /w1 has no etcd member; these hosts have one: e1, e2/,
     );
   });
 });

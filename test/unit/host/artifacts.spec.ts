@@ -67,7 +67,7 @@ describe("artifacts.sh", () => {
       stderr,
       `h1: ${base}/some/program has sha256 ${sha256(PROGRAM)}, pinned is ${NOTHING}. ` +
         "Likely cause: the file was changed, or a proxy answered in its place. " +
-        "Next: don't use it; compare with the publisher's sum.\n",
+        "Next: don't use it; compare with the publisher's checksum.\n",
     );
     assert.ok(!existsSync(host.at("/var/bin/program")));
     assert.deepEqual(cached(), []);

@@ -3,7 +3,12 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { networkInterfaces, tmpdir } from "node:os";
 import { join } from "node:path";
-import { firewallPath, firewallRules, firewallUnit, scraperNetworks } from "../../../components/host/firewall";
+import {
+  firewallPath,
+  firewallRules,
+  firewallUnit,
+  scraperNetworks,
+} from "../../../components/host/firewall";
 import { haproxyConfig, LB_PATHS } from "../../../components/loadbalancer/haproxy";
 import {
   keepalivedConfig,

@@ -40,7 +40,7 @@ describe("wipe of a load balancer", () => {
   it("is refused while no other one serves a living API, and takes nothing away", async () => {
     const { status, stderr } = await wipe(true, false);
     assert.equal(status, 70, stderr);
-    assert.match(stderr, /no other load balancer takes the API's address 192\.0\.2\.100/);
+    assert.match(stderr, /no other load balancer takes the VIP 192\.0\.2\.100/);
     assert.equal(host.read(CONFIG), "  priority 100\n");
     assert.equal(host.calls("systemctl")[0], "reload keepalived.service");
     assert.deepEqual(stopped(), ["disable --quiet --now keepalived.service"]);

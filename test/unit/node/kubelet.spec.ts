@@ -44,7 +44,7 @@ describe("the kubelet, which kubeadm starts for the first time", () => {
     ["of systemd-resolved where that runs", "exit 0", "/run/systemd/resolve/resolv.conf"],
     ["of the host itself where it doesn't", "exit 3", "/etc/resolv.conf"],
   ] as const) {
-    it(`gives pods the name servers ${title}, whatever the first master uses`, async () => {
+    it(`gives pods the name servers ${title}, whatever the first control plane node uses`, async () => {
       host.fake("systemctl", `[ "$*" != "is-active --quiet systemd-resolved" ] || ${resolved}`);
       const { status, stderr } = await host.run({
         phase: "node_kubelet_facts >/var/facts",

@@ -102,7 +102,7 @@ describe("scripts of a node", () => {
     assert.equal(
       stderr,
       "h1: this node was built with network.podCidr 10.200.0.0/16, the config says 10.244.0.0/16. " +
-        "Likely cause: the config was changed on a living cluster, and up can't change that. " +
+        "Likely cause: the config was changed on a running cluster, and up can't change that. " +
         "Next: take the change back; or pulumi destroy, then pulumi up with the new value.\n",
     );
     assert.deepEqual(host.calls("systemctl"), []);

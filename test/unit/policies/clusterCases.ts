@@ -35,24 +35,24 @@ const KEY = "ssh-ed25519 AAAA";
 export const CLUSTER_CASES: Cases = {
   "odd-quorum": {
     breaks: [cluster({ masters: hosts(4) })],
-    says: /^has 4 masters: make it 3$/,
+    says: /^has 4 control plane nodes: make it 3$/,
     keeps: [cluster(), cluster({ etcd: [] })],
     also: [
       [cluster({ etcd: hosts(2) }), /^has 2 etcd members: make it 3$/],
       [cluster({ profile: "medium", etcd: hosts(4) }), /^has 4 etcd members: make it 3 to 5, and odd$/],
       [cluster({ replacingHosts: true, masters: hosts(5) }), /^has 5 masters/],
-      [cluster({ masters: hosts(1) }), /^has 1 masters: make it 3$/],
+      [cluster({ masters: hosts(1) }), /^has 1 control plane nodes: make it 3$/],
     ],
   },
   "quorum-over-racks": {
     breaks: [cluster({ etcd: hosts(3, "rack-1") })],
     says: /^has 3 of 3 etcd in rack rack-1: put them into three racks$/,
     keeps: [cluster(), cluster({ masters: [{ name: "a" }, { name: "b" }, { name: "c" }] })],
-    also: [[cluster({ masters: hosts(3, "rack-1") }), /^has 3 of 3 masters in rack rack-1/]],
+    also: [[cluster({ masters: hosts(3, "rack-1") }), /^has 3 of 3 control plane nodes in rack rack-1/]],
   },
   "quorum-over-zones": {
     breaks: [cluster({ masters: inZones("a", "b", "a"), zones: ["a", "b"] })],
-    says: /^has 2 of 3 masters in zone a: put them into three zones$/,
+    says: /^has 2 of 3 control plane nodes in zone a: put them into three zones$/,
     keeps: [
       cluster({ masters: inZones("a", "b", "c"), zones: ["a", "b", "c"] }),
       // The whole site is a single zone.

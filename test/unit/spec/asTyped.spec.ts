@@ -129,7 +129,7 @@ describe("the config as it is typed", () => {
   it("does not also report a misplaced key as missing", () => {
     const config = withValue("hosts.2.ssh", undefined);
     config.hosts[2]!["hostKey"] = KEY;
-    deepEqual(problemsOf(config).slice(1), ["cure: did you mean hosts[2].ssh.hostKey?"]);
+    deepEqual(problemsOf(config).slice(1), ["fix: did you mean hosts[2].ssh.hostKey?"]);
   });
 
   it("warns of two hosts with one host key, but not on a running cluster", () => {

@@ -42,7 +42,7 @@ describe("backup in the config", () => {
           excludedNamespaces: ["Scratch"],
         }),
       )
-        .filter((line) => !line.startsWith("cure: "))
+        .filter((line) => !line.startsWith("fix: "))
         .map((line) => line.split(":")[0]),
       [
         "backup.s3.bucket",
@@ -54,7 +54,7 @@ describe("backup in the config", () => {
     );
     deepEqual(problemsOf(withBackup({ s3, schedule: "30 24 * * *" })), [
       'backup.schedule: "30 24 * * *" is not a time as cron reads it: the hour is not 0 to 23',
-      'cure: write it in quotes, such as "30 2 * * *" for each night at half past two',
+      'fix: write it in quotes, such as "30 2 * * *" for each night at half past two',
     ]);
     deepEqual(problemsOf(withBackup({ s3, schedule: "@daily" })).slice(0, 1), [
       'backup.schedule: "@daily" is not a time as cron reads it: five fields with one space between',
@@ -85,9 +85,9 @@ describe("backup in the config", () => {
   it("warns of Secrets in clear on the network, and of days without a backup", () => {
     deepEqual(warningsOf(withBackup({ s3: { ...s3, url: "http://10.0.0.1:9000" }, schedule: "0 3 * * 0" })), [
       'backup.s3.url: "http://10.0.0.1:9000" takes the cluster\'s Secrets over the network in clear',
-      "cure: give the store a certificate and write https; backup.s3.caCert is its CA",
+      "fix: give the store a certificate and write https; backup.s3.caCert is its CA",
       'backup.schedule: "0 3 * * 0" leaves out days, and the alert WorkloadBackupTooOld waits 36 hours',
-      'cure: write every day, such as "30 2 * * *", or silence that alert',
+      'fix: write every day, such as "30 2 * * *", or silence that alert',
     ]);
     deepEqual(warningsOf(withBackup({ s3: { ...s3, url: "https://10.0.0.1:9000" } })), []);
   });

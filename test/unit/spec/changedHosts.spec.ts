@@ -16,18 +16,18 @@ const HOSTS: [name: string, role: Role, address: string][] = [
 ];
 
 for (const [name, role, address] of HOSTS)
-  describe(`a living cluster's host with role ${role}`, () => {
+  describe(`a running cluster's host with role ${role}`, () => {
     it("keeps its address", () => {
       deepEqual(refusal(withHost(name, { address: "192.168.10.99" })), [
         `hosts (${name}): 192.168.10.99 was ${address} when the cluster was built, and a host keeps its address`,
-        "cure: take the change back, or add the host under another name",
+        "fix: take the change back, or add the host under another name",
       ]);
     });
 
     const taken = [
       `hosts (new): ${address} is the address of ${name}, which has not left the cluster`,
-      `cure: write the name ${name} again; for another machine, first delete the lines of ${name} and run \`pulumi up\`, ` +
-        "or keep them with `lost: true` if it is dead",
+      `fix: write the name ${name} again; for another machine, first delete the entry of ${name} and run \`pulumi up\`, ` +
+        "or keep it with `lost: true` if it is dead",
     ];
 
     it("keeps its name", () => deepEqual(refusal(withHost(name, { name: "new" })), taken));

@@ -24,8 +24,8 @@ const STACKED = goodConfig({
 });
 
 const of = (config: RawConfig) => builtWith(parseCluster(config));
-const refused = "when the cluster was built, and up can't change that on a living cluster";
-const CURE = "cure: take the change back, or build a new cluster beside this one";
+const refused = "when the cluster was built, and up can't change that on a running cluster";
+const CURE = "fix: take the change back, or build a new cluster beside this one";
 
 /** A change of a living cluster that must be refused, and how that begins. */
 const REFUSED: [title: string, config: () => unknown, expected: string][] = [
@@ -70,7 +70,7 @@ describe("a config of a living cluster", () => {
     deepEqual(exchanged(2), []);
     deepEqual(exchanged(3), [
       "hosts (etcd): etcd-4 192.168.10.204, etcd-5 192.168.10.205, etcd-6 192.168.10.206 has none of the hosts that the cluster runs on",
-      "cure: keep etcd-3 for now, and exchange it with the next pulumi up",
+      "fix: keep etcd-3 for now, and replace it with the next pulumi up",
     ]);
   });
 
@@ -127,7 +127,7 @@ describe("a config of a living cluster", () => {
     });
     deepEqual(problemsOf(config, { builtWith: of(goodConfig()) }), []);
     const kept = "when the cluster was built, and the control plane and its nodes keep that";
-    const cure = "cure: take the change back, or leave it for clusters to come";
+    const cure = "fix: take the change back, or leave it for clusters to come";
     deepEqual(warningsOf(config, { builtWith: of(goodConfig()) }), [
       `controlPlane.extraSans: api.example.com was nothing ${kept}`,
       cure,
@@ -205,7 +205,7 @@ describe("a living cluster's CAs", () => {
     const wrong: OwnCas = { ...NONE, clusterCa: { certPem: "ca.crt" }, etcdCa: { certPem: PRIVATE_KEY } };
     const [first, cure, second] = problemsOf(goodConfig(), { ownCas: wrong });
     equal(first, 'ha-kubernetes:clusterCaCert: "ca.crt" is not a certificate in PEM');
-    equal(cure, "cure: pulumi config set clusterCaCert < ca.crt");
+    equal(cure, "fix: pulumi config set clusterCaCert < ca.crt");
     match(second ?? "", /^ha-kubernetes:etcdCaCert: \(a private key, not printed\) is not/);
   });
 });

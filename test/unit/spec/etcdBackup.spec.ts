@@ -19,7 +19,7 @@ describe("etcd's backup in the config", () => {
     equal(parseCluster(config).etcd.backup, undefined);
     deepEqual(warningsOf(config), [
       "etcd.backup.enabled: false leaves the cluster without a copy of etcd: the loss of most members' disks is the loss of the cluster",
-      "cure: delete the line",
+      "fix: delete the line",
     ]);
   });
 
@@ -32,7 +32,7 @@ describe("etcd's backup in the config", () => {
 
   it("is refused with all that is wrong", () => {
     const paths = problemsOf(withBackup({ everyMinutes: 45, ssh: SSH, s3: FAR_STORE.s3 }))
-      .filter((line) => !line.startsWith("cure: "))
+      .filter((line) => !line.startsWith("fix: "))
       .map((line) => line.split(":")[0]);
     deepEqual(paths, ["etcd.backup.everyMinutes", "etcd.backup.ssh", "etcd.backup.passwordSecret"]);
   });

@@ -9,7 +9,7 @@ const CASES: Case[] = [
     () => withHost("master-1", { ssh: undefined }),
     [
       "hosts[2].ssh.hostKey: is missing",
-      "cure: add it: Public host key, `TYPE BASE64` (ssh-ed25519 or ecdsa-sha2-nistp256/384/521); always checked.",
+      "fix: add it: Public host key, `TYPE BASE64` (ssh-ed25519 or ecdsa-sha2-nistp256/384/521); always checked.",
     ],
   ],
   [
@@ -17,7 +17,7 @@ const CASES: Case[] = [
     () => keyed("ssh-ed25519"),
     [
       'hosts[2].ssh.hostKey: "ssh-ed25519" has a type but no key after it',
-      "cure: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
+      "fix: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
     ],
   ],
   [
@@ -25,7 +25,7 @@ const CASES: Case[] = [
     () => keyed("ssh-ed25519 AAAA..."),
     [
       'hosts[2].ssh.hostKey: "ssh-ed25519 AAAA..." is cut off or is not base64',
-      "cure: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
+      "fix: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
     ],
   ],
   [
@@ -33,7 +33,7 @@ const CASES: Case[] = [
     () => keyed(exampleHostKey("x").slice(0, 50)),
     [
       'hosts[2].ssh.hostKey: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAILVTsCw5Sb/GSh" is cut off or is not base64',
-      "cure: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
+      "fix: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
     ],
   ],
   [
@@ -41,7 +41,7 @@ const CASES: Case[] = [
     () => keyed(exampleHostKey("x").replace("ssh-ed25519", "ecdsa-sha2-nistp256")),
     [
       'hosts[2].ssh.hostKey: "ecdsa-sha2-nistp256 AAAAC3NzaC1lZDI1NTE5AAA...gf0BarcYlsI" says ecdsa-sha2-nistp256, but the key inside is ssh-ed25519',
-      "cure: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
+      "fix: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
     ],
   ],
   [
@@ -49,7 +49,7 @@ const CASES: Case[] = [
     () => keyed("ssh-dss AAAAB3NzaC1kc3M="),
     [
       'hosts[2].ssh.hostKey: "ssh-dss AAAAB3NzaC1kc3M=" is no host key of a type in use (ssh-ed25519, ecdsa-sha2-nistp256, ecdsa-sha2-nistp384, ecdsa-sha2-nistp521)',
-      "cure: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
+      "fix: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
     ],
   ],
   [
@@ -57,7 +57,7 @@ const CASES: Case[] = [
     () => keyed(PRIVATE_KEY),
     [
       "hosts[2].ssh.hostKey: (a private key, not printed) is a private key where the host's public key is needed",
-      "cure: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
+      "fix: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
     ],
   ],
   [
@@ -65,7 +65,7 @@ const CASES: Case[] = [
     () => keyed(sshKey("ssh-ed25519", "ssh-ed25519", Buffer.alloc(31))),
     [
       'hosts[2].ssh.hostKey: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAHwAAAAA...AAAAAAAAAA=" is not a whole ssh-ed25519 key',
-      "cure: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
+      "fix: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
     ],
   ],
   [
@@ -73,7 +73,7 @@ const CASES: Case[] = [
     () => keyed(ecdsaKey("ecdsa-sha2-nistp256", "nistp384", 97)),
     [
       'hosts[2].ssh.hostKey: "ecdsa-sha2-nistp256 AAAAE2VjZHNhLXNoYTItbml...wcHBwcHBw==" is not a whole ecdsa-sha2-nistp256 key',
-      "cure: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
+      "fix: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
     ],
   ],
   [
@@ -81,7 +81,7 @@ const CASES: Case[] = [
     () => keyed(sshKey("ssh-ed25519", "ssh-ed25519", Buffer.alloc(32), "x")),
     [
       'hosts[2].ssh.hostKey: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAA...AAAAAAAAXg=" is not a whole ssh-ed25519 key',
-      "cure: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
+      "fix: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
     ],
   ],
   [
@@ -92,7 +92,7 @@ const CASES: Case[] = [
       ),
     [
       'hosts[2].ssh.hostKey: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAILVTsCw...arcYlsIAAA=" is cut off or is not base64',
-      "cure: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
+      "fix: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
     ],
   ],
   [
@@ -100,7 +100,7 @@ const CASES: Case[] = [
     () => keyed(sshKey("ssh-ed25519", "ssh-ed25519")),
     [
       'hosts[2].ssh.hostKey: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5" is not a whole ssh-ed25519 key',
-      "cure: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
+      "fix: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
     ],
   ],
   [
@@ -108,7 +108,7 @@ const CASES: Case[] = [
     () => keyed("ssh-ed25519 ="),
     [
       'hosts[2].ssh.hostKey: "ssh-ed25519 =" is cut off or is not base64',
-      "cure: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
+      "fix: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
     ],
   ],
   [
@@ -116,7 +116,7 @@ const CASES: Case[] = [
     () => keyed("ssh-ed25519 !!!!"),
     [
       'hosts[2].ssh.hostKey: "ssh-ed25519 !!!!" is cut off or is not base64',
-      "cure: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
+      "fix: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
     ],
   ],
   [
@@ -124,7 +124,7 @@ const CASES: Case[] = [
     () => keyed(sshKey("ecdsa-sha2-nistp256", "ecdsa-sha2-nistp256", "nistp256", Buffer.alloc(65, 4), "x")),
     [
       'hosts[2].ssh.hostKey: "ecdsa-sha2-nistp256 AAAAE2VjZHNhLXNoYTItbml...AQAAAABeA==" is not a whole ecdsa-sha2-nistp256 key',
-      "cure: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
+      "fix: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
     ],
   ],
   [
@@ -132,7 +132,7 @@ const CASES: Case[] = [
     () => keyed(ecdsaKey("ecdsa-sha2-nistp256", "nistp256", 64)),
     [
       'hosts[2].ssh.hostKey: "ecdsa-sha2-nistp256 AAAAE2VjZHNhLXNoYTItbml...wcHBwcHBw==" is not a whole ecdsa-sha2-nistp256 key',
-      "cure: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
+      "fix: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
     ],
   ],
   [
@@ -140,7 +140,7 @@ const CASES: Case[] = [
     () => keyed(sshKey("ecdsa-sha2-nistp256", "ecdsa-sha2-nistp256", "nistp256", Buffer.alloc(65, 3))),
     [
       'hosts[2].ssh.hostKey: "ecdsa-sha2-nistp256 AAAAE2VjZHNhLXNoYTItbml...wMDAwMDAwM=" is not a whole ecdsa-sha2-nistp256 key',
-      "cure: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
+      "fix: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
     ],
   ],
   [
@@ -148,13 +148,13 @@ const CASES: Case[] = [
     () => keyed(sshKey("ssh-rsa", "ssh-rsa", Buffer.from([1, 0, 1]), Buffer.alloc(257, 7))),
     [
       'hosts[2].ssh.hostKey: "ssh-rsa AAAAB3NzaC1yc2EAAAADAQABAAABAQcHBwc...wcHBwcHBwcH" is an RSA key: Pulumi would ask for a SHA-1 signature, which current sshd refuses',
-      "cure: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
+      "fix: on the host itself: cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub; and write that line here (ssh-keyscan over the network trusts any machine that answers)",
     ],
   ],
   [
     "a jump host without a key",
     () => goodConfig({ ssh: { jump: { address: "jump.example.com" } } }),
-    ["ssh.jump.hostKey: is missing", "cure: add it: Its public host key, as `hosts[].ssh.hostKey`."],
+    ["ssh.jump.hostKey: is missing", "fix: add it: Its public host key, as `hosts[].ssh.hostKey`."],
   ],
 ];
 

@@ -194,7 +194,7 @@ describe("services in the config", () => {
       "monitoring.receivers.webhook.urlSecret: (a text, not printed) is not the name of a config key; if it is the secret itself, treat it as leaked",
       "cure: pulumi config set --secret alertWebhook, and write alertWebhook here",
       'monitoring.receivers.slack.channel: "a b" is not a channel',
-      'cure: write it in quotes, such as "#alerts"',
+      'fix: write it in quotes, such as "#alerts"',
     ]);
   });
 

@@ -223,12 +223,12 @@ describe("parseCluster", () => {
     config.hosts[1] = { ...config.hosts[1], address: "192.168.10.300" };
     config.hosts[3] = { ...config.hosts[3], ssh: {} };
     deepEqual(
-      problemsOf(config).filter((line) => !line.startsWith("cure: ")),
+      problemsOf(config).filter((line) => !line.startsWith("fix: ")),
       [
         'hosts[1].address: "192.168.10.300" is not an IPv4 address',
         "hosts[3].ssh.hostKey: is missing",
         "netwrk: a group of keys stands at a key that doesn't exist",
-        "hosts: 2 masters where profile small has 3",
+        "hosts: 2 control plane nodes where profile small has 3",
         "hosts: 1 load balancer where loadBalancer.mode haproxy has 2 to 3",
         'kubernetesVersion: "1.28.0" is not a supported version (1.37.2 from a bundle, 1.36.0 to 1.36.4, 1.35.0 to 1.35.8)',
       ],
@@ -255,14 +255,14 @@ describe("parseCluster", () => {
     );
     equal(
       new ConfigError([{ path: "a.b", value: "1", message: "is wrong", cure: "mend it" }]).message,
-      "ha-kubernetes:cluster has 1 problem:\n- a.b: 1 is wrong\n  cure: mend it",
+      "ha-kubernetes:cluster has 1 problem:\n- a.b: 1 is wrong\n  fix: mend it",
     );
   });
 
   it("refuses even a living cluster that has no master left", () => {
     deepEqual(problemsOf(without(["master-1", "master-2", "master-3"]), { builtWith: {} }), [
-      "hosts: 0 masters would leave nothing to run the cluster or to repair it from",
-      "cure: put one back: all can be exchanged, but not by one pulumi up",
+      "hosts: 0 control plane nodes would leave nothing to run the cluster or to repair it from",
+      "fix: put one back: all can be replaced, but not by one pulumi up",
     ]);
   });
 
@@ -274,9 +274,9 @@ describe("parseCluster", () => {
       rawHost("master", 5),
     );
     deepEqual(
-      problemsOf(config, { builtWith: {} }).filter((line) => !line.startsWith("cure: ")),
+      problemsOf(config, { builtWith: {} }).filter((line) => !line.startsWith("fix: ")),
       [
-        "hosts: 5 masters where profile small has 3",
+        "hosts: 5 control plane nodes where profile small has 3",
         "hosts: 5 load balancers where loadBalancer.mode haproxy has 2 to 3",
       ],
     );

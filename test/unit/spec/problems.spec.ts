@@ -33,6 +33,6 @@ describe("a value in a message", () => {
 describe("problems in print", () => {
   it("are two lines each: what was seen, and the cure", () => {
     const problems = ["a", "b"].map((path) => ({ path, value: "1", message: "is wrong", cure: "mend it" }));
-    equal(formatProblems(problems), "- a: 1 is wrong\n  cure: mend it\n- b: 1 is wrong\n  cure: mend it");
+    equal(formatProblems(problems), "- a: 1 is wrong\n  fix: mend it\n- b: 1 is wrong\n  fix: mend it");
   });
 });

@@ -29,7 +29,7 @@ describe("load balancers of a living cluster", () => {
     deepEqual(problemsOf(replaced(["lb-1", "lb-2"], [3, 4]), { builtWith: before }), [
       "hosts (load balancers): lb-3 192.168.10.13, lb-4 192.168.10.14 " +
         "has none of the hosts that the cluster runs on",
-      "cure: keep lb-2 for now, and exchange it with the next pulumi up",
+      "fix: keep lb-2 for now, and replace it with the next pulumi up",
     ]);
   });
 
@@ -43,7 +43,7 @@ describe("load balancers of a living cluster", () => {
   it("can't all be deleted", () => {
     deepEqual(problemsOf(without(["lb-1", "lb-2"]), { builtWith: before }), [
       "hosts: 0 load balancers would leave the API without its address",
-      "cure: keep one until `pulumi up` has built another one",
+      "fix: keep one until `pulumi up` has built another one",
     ]);
   });
 });

@@ -6,14 +6,14 @@ const ADDRESSES: Case[] = [
   [
     "two hosts of one name",
     () => withHost("worker-2", { name: "worker-1" }),
-    ['hosts[9].name: "worker-1" is also the name of hosts[8]', "cure: give each host its own name"],
+    ['hosts[9].name: "worker-1" is also the name of hosts[8]', "fix: give each host its own name"],
   ],
   [
     "two hosts of one address",
     () => withHost("master-2", { address: "192.168.10.101" }),
     [
       'hosts[3].address: "192.168.10.101" is also the address of hosts[2]',
-      "cure: give each host its own address",
+      "fix: give each host its own address",
     ],
   ],
   [
@@ -21,7 +21,7 @@ const ADDRESSES: Case[] = [
     () => goodConfig({ endpoint: { address: "192.168.10.101", dnsName: "api.example.com" } }),
     [
       'endpoint.address: "192.168.10.101" is master-1\'s own address',
-      "cure: choose a free address beside the load balancers'",
+      "fix: choose a free address beside the load balancers'",
     ],
   ],
   [
@@ -36,7 +36,7 @@ const ADDRESSES: Case[] = [
       ),
     [
       'endpoint.address: "192.168.10.101" is master-1\'s own address',
-      "cure: give the load balancer's own address",
+      "fix: give the load balancer's own address",
     ],
   ],
   [
@@ -44,7 +44,7 @@ const ADDRESSES: Case[] = [
     () => goodConfig({ endpoint: { address: "api.example.com", dnsName: "api.example.com" } }),
     [
       'endpoint.address: "api.example.com" is a name, but Keepalived moves an address',
-      "cure: write the VIP here and the name in endpoint.dnsName",
+      "fix: write the VIP here and the name in endpoint.dnsName",
     ],
   ],
   [
@@ -52,7 +52,7 @@ const ADDRESSES: Case[] = [
     () => goodConfig({ network: { podCidr: "10.96.0.0/16" } }),
     [
       'network.podCidr: "10.96.0.0/16" overlaps network.serviceCidr 10.96.0.0/12',
-      "cure: choose two networks apart from each other",
+      "fix: choose two networks apart from each other",
     ],
   ],
   [
@@ -60,7 +60,7 @@ const ADDRESSES: Case[] = [
     () => goodConfig({ network: { podCidr: "192.168.0.0/16" } }),
     [
       'network.podCidr: "192.168.0.0/16" holds the API\'s address 192.168.10.100 and 11 more addresses in use',
-      "cure: choose a network that nothing outside the cluster uses",
+      "fix: choose a network that nothing outside the cluster uses",
     ],
   ],
   [
@@ -72,7 +72,7 @@ const ADDRESSES: Case[] = [
       }),
     [
       'network.serviceCidr: "172.16.0.0/16" holds the jump host 172.16.0.9',
-      "cure: choose a network that nothing outside the cluster uses",
+      "fix: choose a network that nothing outside the cluster uses",
     ],
   ],
 ];
@@ -83,7 +83,7 @@ const NETWORKS: Case[] = [
     () => goodConfig({ network: { serviceCidr: "10.0.0.0/11" } }),
     [
       'network.serviceCidr: "10.0.0.0/11" is larger than a /12, which the API server refuses',
-      "cure: choose a /12 to a /28",
+      "fix: choose a /12 to a /28",
     ],
   ],
   [
@@ -91,7 +91,7 @@ const NETWORKS: Case[] = [
     () => goodConfig({ network: { serviceCidr: "10.96.0.0/29" } }),
     [
       'network.serviceCidr: "10.96.0.0/29" has fewer than 10 addresses, which kubeadm refuses',
-      "cure: choose a /12 to a /28",
+      "fix: choose a /12 to a /28",
     ],
   ],
   [
@@ -99,7 +99,7 @@ const NETWORKS: Case[] = [
     () => goodConfig({ network: { podCidr: "10.0.0.0/7", serviceCidr: "172.16.0.0/16" } }),
     [
       'network.podCidr: "10.0.0.0/7" is larger than a /8, which kubeadm refuses with a /24 for each node',
-      "cure: choose a /8 or smaller",
+      "fix: choose a /8 or smaller",
     ],
   ],
   [
@@ -107,7 +107,7 @@ const NETWORKS: Case[] = [
     () => goodConfig({ network: { podCidr: "10.244.0.0/22" } }),
     [
       'network.podCidr: "10.244.0.0/22" has room for 4 nodes with a /24 each, and there are 6',
-      "cure: choose a /21 or larger",
+      "fix: choose a /21 or larger",
     ],
   ],
   [
@@ -115,7 +115,7 @@ const NETWORKS: Case[] = [
     () => goodConfig({ network: { podCidr: "10.244.0.0/25" } }),
     [
       'network.podCidr: "10.244.0.0/25" has room for 0 nodes with a /24 each, and there are 6',
-      "cure: choose a /21 or larger",
+      "fix: choose a /21 or larger",
     ],
   ],
   [
@@ -123,23 +123,26 @@ const NETWORKS: Case[] = [
     () => goodConfig({ network: { cni: "kube-router", encapsulation: "VXLAN" } }),
     [
       'network.encapsulation: "VXLAN" is not offered by kube-router',
-      "cure: write one of None, IPIP, IPIPCrossSubnet, or leave it out",
+      "fix: write one of None, IPIP, IPIPCrossSubnet, or leave it out",
     ],
   ],
 ];
 
 const PLACEMENT: Case[] = [
   [
-    "all masters in one rack",
+    "all control plane nodes in one rack",
     () => placed("rack", { "master-1": "r1", "master-2": "r1", "master-3": "r1", "worker-1": "r2" }),
-    ['hosts: rack "r1" holds all 3 masters: its loss takes the API away', "cure: spread them over r1, r2"],
+    [
+      'hosts: rack "r1" holds all 3 control plane nodes: its loss takes the API away',
+      "fix: spread them over r1, r2",
+    ],
   ],
   [
     "all etcd members in the only rack",
     () => placed("rack", { "etcd-1": "r1", "etcd-2": "r1", "etcd-3": "r1" }),
     [
       'hosts: rack "r1" holds all 3 etcd members: its loss stops the cluster',
-      "cure: spread them over racks; a site with one rack leaves the key out",
+      "fix: spread them over racks; a site with one rack leaves the key out",
     ],
   ],
 ];
@@ -150,7 +153,7 @@ const VERSIONS_AND_ARTIFACTS: Case[] = [
     () => goodConfig({ kubernetesVersion: "1.28.0" }),
     [
       'kubernetesVersion: "1.28.0" is not a supported version (1.37.2 from a bundle, 1.36.0 to 1.36.4, 1.35.0 to 1.35.8)',
-      'cure: write "1.36.4"',
+      'fix: write "1.36.4"',
     ],
   ],
   [
@@ -158,7 +161,7 @@ const VERSIONS_AND_ARTIFACTS: Case[] = [
     () => goodConfig({ kubernetesVersion: "1.35.9" }),
     [
       'kubernetesVersion: "1.35.9" is not a supported version (1.37.2 from a bundle, 1.36.0 to 1.36.4, 1.35.0 to 1.35.8)',
-      'cure: write "1.35.8"',
+      'fix: write "1.35.8"',
     ],
   ],
   [
@@ -166,7 +169,7 @@ const VERSIONS_AND_ARTIFACTS: Case[] = [
     () => goodConfig({ kubernetesVersion: "1.37.2" }),
     [
       'kubernetesVersion: "1.37.2" has no upstream checksums here, so it can only be installed from a bundle',
-      "cure: make a bundle and set artifacts.source to bundle, or choose 1.36.4",
+      "fix: make a bundle and set artifacts.source to bundle, or choose 1.36.4",
     ],
   ],
   [
@@ -174,7 +177,7 @@ const VERSIONS_AND_ARTIFACTS: Case[] = [
     () => goodConfig({ artifacts: { source: "mirror" } }),
     [
       "artifacts.baseUrl: is missing, but artifacts.source mirror needs it",
-      "cure: add the address that hosts fetch from",
+      "fix: add the address that hosts fetch from",
     ],
   ],
   [
@@ -182,9 +185,9 @@ const VERSIONS_AND_ARTIFACTS: Case[] = [
     () => goodConfig({ artifacts: { source: "bundle" } }),
     [
       "artifacts.baseUrl: is missing, but artifacts.source bundle needs it",
-      "cure: add the address that hosts fetch from",
+      "fix: add the address that hosts fetch from",
       "artifacts.manifestSha256: is missing, but a bundle is pinned by the sha256 of its manifest.txt",
-      "cure: sha256sum manifest.txt in the bundle, and write it here",
+      "fix: sha256sum manifest.txt in the bundle, and write it here",
     ],
   ],
   [
@@ -192,7 +195,7 @@ const VERSIONS_AND_ARTIFACTS: Case[] = [
     () => goodConfig({ artifacts: { baseUrl: "https://mirror.example.com" } }),
     [
       'artifacts.baseUrl: "https://mirror.example.com" is not used with artifacts.source upstream',
-      "cure: write source: mirror or bundle, or delete it",
+      "fix: write source: mirror or bundle, or delete it",
     ],
   ],
   [
@@ -207,7 +210,7 @@ const VERSIONS_AND_ARTIFACTS: Case[] = [
       }),
     [
       'artifacts.manifestSha256: "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa...aaaaaaaaaaa" is not used with artifacts.source mirror',
-      "cure: write source: bundle, or delete it",
+      "fix: write source: bundle, or delete it",
     ],
   ],
 ];

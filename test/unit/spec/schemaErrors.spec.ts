@@ -6,14 +6,14 @@ const CASES: Case[] = [
   [
     "a missing config",
     () => undefined,
-    ["ha-kubernetes:cluster: is missing", "cure: add it: see docs/config.md"],
+    ["ha-kubernetes:cluster: is missing", "fix: add it: see docs/config.md"],
   ],
   [
     "a config that is no object",
     () => "cluster",
     [
       'ha-kubernetes:cluster: "cluster" is text where a group of keys is needed',
-      "cure: write a group of keys, or delete the key",
+      "fix: write a group of keys, or delete the key",
     ],
   ],
   [
@@ -21,15 +21,15 @@ const CASES: Case[] = [
     () => ({}),
     [
       "name: is missing",
-      "cure: add it: Name of the cluster, in kubeconfigs and backups.",
+      "fix: add it: Name of the cluster, in kubeconfigs and backups.",
       "profile: is missing",
-      "cure: add it: Size of the cluster, which sets ranges and defaults (see below).",
+      "fix: add it: Size of the cluster, which sets ranges and defaults (see below).",
       "endpoint.address: is missing",
-      "cure: add it: The VIP: a free address in the load balancers' subnet. With an external load balancer, its address or DNS name.",
+      "fix: add it: The VIP: a free address in the load balancers' subnet. With an external load balancer, its address or DNS name.",
       "endpoint.dnsName: is missing",
-      "cure: add it: Name in every API server's certificate, which HAProxy and clients verify.",
+      "fix: add it: Name in every API server's certificate, which HAProxy and clients verify.",
       "hosts: is missing",
-      "cure: add it: All hosts of the cluster. They can be added, replaced and removed later.",
+      "fix: add it: All hosts of the cluster. They can be added, replaced and removed later.",
     ],
   ],
   [
@@ -37,57 +37,57 @@ const CASES: Case[] = [
     () => goodConfig({ loadBalancer: { virtualRouterId: 5.5 } }),
     [
       "loadBalancer.virtualRouterId: 5.5 is a fraction where a whole number is needed",
-      "cure: write a whole number, or delete the key",
+      "fix: write a whole number, or delete the key",
     ],
   ],
   [
     "a list that is none",
     () => goodConfig({ hosts: "worker-1" }),
-    ['hosts: "worker-1" is text where a list is needed', "cure: write a list, or delete the key"],
+    ['hosts: "worker-1" is text where a list is needed', "fix: write a list, or delete the key"],
   ],
   [
     "a host that is no group of keys",
     () => edited((config) => void config.hosts.splice(8, 1, "worker-1" as never)),
     [
       'hosts[8]: "worker-1" is text where a group of keys is needed',
-      "cure: write a group of keys, or delete the key",
+      "fix: write a group of keys, or delete the key",
     ],
   ],
   [
     "an unknown key that is near a known one",
     () => goodConfig({ netwrk: {} }),
-    ["netwrk: a group of keys stands at a key that doesn't exist", "cure: did you mean network?"],
+    ["netwrk: a group of keys stands at a key that doesn't exist", "fix: did you mean network?"],
   ],
   [
     "an unknown key that is near none",
     () => goodConfig({ datacenter: "x" }),
     [
       'datacenter: "x" stands at a key that doesn\'t exist',
-      `cure: delete it, or use one of ${Object.keys(clusterSchema.shape).join(", ")}`,
+      `fix: delete it, or use one of ${Object.keys(clusterSchema.shape).join(", ")}`,
     ],
   ],
   [
     "a misspelt required key once, not as missing as well",
     () => withHost("master-1", { address: undefined, adress: "192.168.10.101" }),
-    ['hosts[2].adress: "192.168.10.101" stands at a key that doesn\'t exist', "cure: did you mean address?"],
+    ['hosts[2].adress: "192.168.10.101" stands at a key that doesn\'t exist', "fix: did you mean address?"],
   ],
   [
     "a misspelt role",
     () => withHost("master-1", { role: "control-plain" }),
     [
       'hosts[2].role: "control-plain" is none of control-plane, worker, etcd, loadbalancer, master',
-      "cure: did you mean control-plane?",
+      "fix: did you mean control-plane?",
     ],
   ],
   [
     "a topology that does not exist, without judging the hosts by the default one",
     () => goodConfig({ topology: "extern" }),
-    ['topology: "extern" is none of stacked, external', "cure: did you mean external?"],
+    ['topology: "extern" is none of stacked, external', "fix: did you mean external?"],
   ],
   [
     "a profile that does not exist",
     () => goodConfig({ profile: "tiny" }),
-    ['profile: "tiny" is none of compact, small, medium, large', "cure: write one of these"],
+    ['profile: "tiny" is none of compact, small, medium, large', "fix: write one of these"],
   ],
 ];
 

@@ -62,9 +62,9 @@ describe("parseServices", () => {
       said({ ...LEAST, logs: { store: "victorialogs", s3: S3 }, monitoring: { receivers: { webhook: {} } } }),
       "services has 2 problems:\n" +
         "- monitoring.receivers.webhook.urlSecret: is missing\n" +
-        "  cure: add it: Name of the secret config key that holds its URL.\n" +
+        "  fix: add it: Name of the secret config key that holds its URL.\n" +
         '- logs.s3: "kept" is not used by VictoriaLogs\n' +
-        "  cure: write logs.store: loki, or delete it",
+        "  fix: write logs.store: loki, or delete it",
     );
     const { warnings } = parseServices({ ...LEAST, backup: { s3: { ...S3, url: "http://10.0.0.1" } } });
     deepEqual(
@@ -78,11 +78,11 @@ describe("parseServices", () => {
       said({ ...LEAST, hosts: [] }),
       "services has 1 problem:\n" +
         "- hosts: a list of 0 stands at a key that doesn't exist\n" +
-        "  cure: delete it, or use one of name, profile, storage, monitoring, logs, samples, backup",
+        "  fix: delete it, or use one of name, profile, storage, monitoring, logs, samples, backup",
     );
     equal(
       said(undefined),
-      "services has 1 problem:\n- services: is missing\n  cure: add it: see docs/config.md",
+      "services has 1 problem:\n- services: is missing\n  fix: add it: see docs/config.md",
     );
     throws(() => parseServices({ name: "office", profile: "tiny" }), ConfigError);
   });

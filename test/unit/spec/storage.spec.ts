@@ -23,39 +23,39 @@ describe("storage from outside in the config", () => {
   it("refuses wrong values for Ceph, each with its cure", () => {
     deepEqual(withCeph({ clusterId: "ceph" }), [
       'storage.ceph.clusterId: "ceph" is not the fsid of a Ceph cluster (a UUID in lower case)',
-      "cure: ceph fsid",
+      "fix: ceph fsid",
     ]);
     deepEqual(withCeph({ pool: "a/b", user: "a b" }), [
       'storage.ceph.pool: "a/b" is not the name of a pool',
-      "cure: copy it from ceph osd pool ls",
+      "fix: copy it from ceph osd pool ls",
       'storage.ceph.user: "a b" is not the name of a user',
-      "cure: copy it from ceph auth ls, without client.",
+      "fix: copy it from ceph auth ls, without client.",
     ]);
     deepEqual(withCeph({ user: "two words" }), [
       'storage.ceph.user: "two words" is not the name of a user',
-      "cure: copy it from ceph auth ls, without client.",
+      "fix: copy it from ceph auth ls, without client.",
     ]);
   });
 
   it("does not print a key in the place of its name", () => {
     deepEqual(withCeph({ keySecret: "AQBCANARYCANARY==" }), [
       "storage.ceph.keySecret: (a text, not printed) is not the name of a config key; if it is the secret itself, treat it as leaked",
-      "cure: pulumi config set --secret cephKey, and write cephKey here",
+      "fix: pulumi config set --secret cephKey, and write cephKey here",
     ]);
   });
 
   it("wants monitors by their addresses, each once, at the port that the kernel speaks with", () => {
     deepEqual(withCeph({ monitors: ["192.168.10.51"] }), [
       'storage.ceph.monitors[0]: "192.168.10.51" is not a server with a port',
-      "cure: write it like 192.168.10.51:6789",
+      "fix: write it like 192.168.10.51:6789",
     ]);
     deepEqual(withCeph({ monitors: ["a:6789", "b:6789", "a:6789"] }), [
       'storage.ceph.monitors[2]: "a:6789" is also storage.ceph.monitors[0]',
-      "cure: delete one of them",
+      "fix: delete one of them",
     ]);
     deepEqual(withCeph({ monitors: ["192.168.10.51:3300"] }), [
       'storage.ceph.monitors[0]: "192.168.10.51:3300" is the port of messenger v2, by which the kernel maps no volume',
-      "cure: write 192.168.10.51:6789",
+      "fix: write 192.168.10.51:6789",
     ]);
     equal(withCeph({ monitors: [] }).length, 2);
     equal(withCeph({ monitors: undefined }).length, 2);
@@ -64,11 +64,11 @@ describe("storage from outside in the config", () => {
   it("refuses wrong values for NFS, each with its cure", () => {
     deepEqual(withNfs({ server: "192.168.10.300", share: "srv", mountOptions: ["-o hard"] }), [
       'storage.nfs.server: "192.168.10.300" is not an IPv4 address',
-      "cure: write four numbers from 0 to 255, such as 192.168.10.101",
+      "fix: write four numbers from 0 to 255, such as 192.168.10.101",
       'storage.nfs.share: "srv" is not an absolute path of letters, digits, - _ and . without a slash at its end',
-      "cure: write it like /srv/kubernetes",
+      "fix: write it like /srv/kubernetes",
       'storage.nfs.mountOptions[0]: "-o hard" is not one mount option',
-      "cure: write each as a line of its own, such as nfsvers=4.1",
+      "fix: write each as a line of its own, such as nfsvers=4.1",
     ]);
     for (const share of ["/srv/../etc", "/a b", "/a#b"]) equal(withNfs({ share }).length, 2, share);
     for (const share of ["/", "/srv/kubernetes"]) deepEqual(withNfs({ share }), []);
@@ -77,11 +77,11 @@ describe("storage from outside in the config", () => {
   it("knows a parameter that is written wrongly, by its neighbour", () => {
     deepEqual(withCeph({ pol: "kubernetes", poolName: "x" }), [
       'storage.ceph.pol: "kubernetes" stands at a key that doesn\'t exist',
-      "cure: did you mean pool?",
+      "fix: did you mean pool?",
       'storage.ceph.poolName: "x" stands at a key that doesn\'t exist',
-      "cure: delete it, or use one of clusterId, monitors, pool, user, keySecret",
+      "fix: delete it, or use one of clusterId, monitors, pool, user, keySecret",
     ]);
-    deepEqual(problemsOf(goodConfig({ storage: { cehp: ceph } })).slice(1), ["cure: did you mean ceph?"]);
+    deepEqual(problemsOf(goodConfig({ storage: { cehp: ceph } })).slice(1), ["fix: did you mean ceph?"]);
   });
 });
 
@@ -100,7 +100,7 @@ describe("default storage class", () => {
   it("is refused if it is not on, with the classes that are", () => {
     deepEqual(problemsOf(goodConfig({ storage: { nfs, defaultClass: "ceph-rbd-ssd" } })), [
       'storage.defaultClass: "ceph-rbd-ssd" is a class that is not on',
-      "cure: set storage.ceph, or write local-path or nfs-client",
+      "fix: set storage.ceph, or write local-path or nfs-client",
     ]);
     const none = {
       storage: { localPath: OFF, defaultClass: "local-path" },
@@ -109,7 +109,7 @@ describe("default storage class", () => {
     };
     deepEqual(problemsOf(goodConfig(none)), [
       'storage.defaultClass: "local-path" is a class that is not on',
-      "cure: set storage.localPath.enabled: true",
+      "fix: set storage.localPath.enabled: true",
     ]);
     equal(problemsOf(goodConfig({ storage: { defaultClass: "fast-sd" } })).length, 2);
   });
@@ -121,7 +121,7 @@ describe("volumes of monitoring", () => {
     deepEqual(warningsOf(goodConfig({ storage: { nfs } })), []);
     deepEqual(warningsOf(goodConfig({ storage: { nfs, localPath: OFF } })), [
       "monitoring.enabled: true keeps its samples on NFS, on which Prometheus may corrupt them",
-      "cure: set storage.localPath.enabled or storage.ceph",
+      "fix: set storage.localPath.enabled or storage.ceph",
     ]);
   });
 

@@ -7,7 +7,7 @@ const CASES: Case[] = [
     () => goodConfig({ name: "My Cluster" }),
     [
       'name: "My Cluster" is not a name of lower-case letters, digits and hyphens (RFC 1123 label, at most 63)',
-      "cure: write my-cluster",
+      "fix: write my-cluster",
     ],
   ],
   [
@@ -15,7 +15,7 @@ const CASES: Case[] = [
     () => withHost("worker-1", { name: "w".repeat(64) }),
     [
       'hosts[8].name: "wwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwww...wwwwwwwwwww" is not a name of lower-case letters, digits and hyphens (RFC 1123 label, at most 63)',
-      "cure: write wwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwww",
+      "fix: write wwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwwww",
     ],
   ],
   [
@@ -23,7 +23,7 @@ const CASES: Case[] = [
     () => withHost("master-1", { address: "192.168.10.256" }),
     [
       'hosts[2].address: "192.168.10.256" is not an IPv4 address',
-      "cure: write four numbers from 0 to 255, such as 192.168.10.101",
+      "fix: write four numbers from 0 to 255, such as 192.168.10.101",
     ],
   ],
   [
@@ -31,7 +31,7 @@ const CASES: Case[] = [
     () => withHost("master-1", { address: "192.168.010.1" }),
     [
       'hosts[2].address: "192.168.010.1" is not an IPv4 address',
-      "cure: write four numbers from 0 to 255, such as 192.168.10.101",
+      "fix: write four numbers from 0 to 255, such as 192.168.10.101",
     ],
   ],
   [
@@ -39,7 +39,7 @@ const CASES: Case[] = [
     () => withHost("master-1", { address: "fd00::1" }),
     [
       'hosts[2].address: "fd00::1" is an IPv6 address, and this version builds IPv4 clusters only',
-      "cure: give the host's IPv4 address",
+      "fix: give the host's IPv4 address",
     ],
   ],
   [
@@ -47,7 +47,7 @@ const CASES: Case[] = [
     () => withHost("master-1", { address: "127.0.0.1" }),
     [
       'hosts[2].address: "127.0.0.1" can\'t be used: 127.0.0.1 is a loopback address, which every host has for itself',
-      "cure: give the address by which other hosts reach it",
+      "fix: give the address by which other hosts reach it",
     ],
   ],
   [
@@ -55,7 +55,7 @@ const CASES: Case[] = [
     () => goodConfig({ network: { serviceCidr: "10.96.0.0" } }),
     [
       'network.serviceCidr: "10.96.0.0" is not an IPv4 network',
-      "cure: write address/bits, such as 10.244.0.0/16",
+      "fix: write address/bits, such as 10.244.0.0/16",
     ],
   ],
   [
@@ -63,7 +63,7 @@ const CASES: Case[] = [
     () => goodConfig({ network: { podCidr: "fd00::/48" } }),
     [
       'network.podCidr: "fd00::/48" is an IPv6 network, and this version builds IPv4 clusters only',
-      "cure: give an IPv4 network, such as 10.244.0.0/16",
+      "fix: give an IPv4 network, such as 10.244.0.0/16",
     ],
   ],
   [
@@ -71,7 +71,7 @@ const CASES: Case[] = [
     () => goodConfig({ network: { podCidr: "10.244.1.0/16" } }),
     [
       'network.podCidr: "10.244.1.0/16" has bits set behind its prefix, which Calico refuses',
-      "cure: write 10.244.0.0/16",
+      "fix: write 10.244.0.0/16",
     ],
   ],
   [
@@ -79,40 +79,40 @@ const CASES: Case[] = [
     () => goodConfig({ endpoint: { address: "192.168.10.100", dnsName: "192.168.10.100" } }),
     [
       'endpoint.dnsName: "192.168.10.100" is an address where a DNS name is needed',
-      "cure: write a name, such as k8s-api.example.com",
+      "fix: write a name, such as k8s-api.example.com",
     ],
   ],
   [
     "a virtual router id of 0",
     () => goodConfig({ loadBalancer: { virtualRouterId: 0 } }),
-    ["loadBalancer.virtualRouterId: 0 is less than 1", "cure: write 1 or more"],
+    ["loadBalancer.virtualRouterId: 0 is less than 1", "fix: write 1 or more"],
   ],
   [
     "a virtual router id above 255",
     () => goodConfig({ loadBalancer: { virtualRouterId: 256 } }),
-    ["loadBalancer.virtualRouterId: 256 is more than 255", "cure: write 255 or less"],
+    ["loadBalancer.virtualRouterId: 256 is more than 255", "fix: write 255 or less"],
   ],
   [
     "an advert interval finer than a centisecond",
     () => goodConfig({ loadBalancer: { advertSeconds: 0.255 } }),
-    ["loadBalancer.advertSeconds: 0.255 is not a multiple of 0.01", "cure: write 0.26"],
+    ["loadBalancer.advertSeconds: 0.255 is not a multiple of 0.01", "fix: write 0.26"],
   ],
   [
     "an advert interval beyond VRRP's 12 bits",
     () => goodConfig({ loadBalancer: { advertSeconds: 41 } }),
-    ["loadBalancer.advertSeconds: 41 is more than 40.95", "cure: write 40.95 or less"],
+    ["loadBalancer.advertSeconds: 41 is more than 40.95", "fix: write 40.95 or less"],
   ],
   [
     "a size of no memory",
     () => withHost("worker-1", { memoryGiB: 0 }),
-    ["hosts[8].memoryGiB: 0 is not more than 0", "cure: write more than 0"],
+    ["hosts[8].memoryGiB: 0 is not more than 0", "fix: write more than 0"],
   ],
   [
     "a rack that can't be a label's value",
     () => withHost("worker-1", { rack: "rack one" }),
     [
       'hosts[8].rack: "rack one" can\'t be the value of a node label (letters, digits, - _ . inside, at most 63)',
-      "cure: choose a short word, such as rack-1",
+      "fix: choose a short word, such as rack-1",
     ],
   ],
   [
@@ -120,7 +120,7 @@ const CASES: Case[] = [
     () => goodConfig({ ignorePreflightErrors: ["All"] }),
     [
       'ignorePreflightErrors[0]: "All" would hide every problem that kubeadm finds',
-      "cure: name the checks, such as SystemVerification",
+      "fix: name the checks, such as SystemVerification",
     ],
   ],
   [
@@ -128,7 +128,7 @@ const CASES: Case[] = [
     () => goodConfig({ ignorePreflightErrors: ["a b"] }),
     [
       'ignorePreflightErrors[0]: "a b" is not a name of a kubeadm check',
-      "cure: copy it from kubeadm's output, such as SystemVerification",
+      "fix: copy it from kubeadm's output, such as SystemVerification",
     ],
   ],
   [
@@ -136,7 +136,7 @@ const CASES: Case[] = [
     () => goodConfig({ artifacts: { source: "mirror", baseUrl: "ftp://mirror.example.com" } }),
     [
       'artifacts.baseUrl: "ftp://mirror.example.com" is not an http or https address',
-      "cure: write it like https://mirror.example.com/k8s",
+      "fix: write it like https://mirror.example.com/k8s",
     ],
   ],
   [
@@ -144,7 +144,7 @@ const CASES: Case[] = [
     () => goodConfig({ artifacts: { source: "mirror", baseUrl: "https://ops:secret@mirror.example.com" } }),
     [
       'artifacts.baseUrl: "https://(hidden)@mirror.example.com" holds a user or password, and this config is stored in clear',
-      "cure: take them out and let the server know the hosts by their addresses",
+      "fix: take them out and let the server know the hosts by their addresses",
     ],
   ],
   [
@@ -155,20 +155,20 @@ const CASES: Case[] = [
       }),
     [
       'artifacts.manifestSha256: "abc" is not a sha256 (64 hex digits in lower case)',
-      "cure: sha256sum manifest.txt",
+      "fix: sha256sum manifest.txt",
     ],
   ],
   [
     "a user name like an option",
     () => goodConfig({ ssh: { user: "-a" } }),
-    ['ssh.user: "-a" is not a user name', "cure: write root, or a user who may sudo without a password"],
+    ['ssh.user: "-a" is not a user name', "fix: write root, or a user who may sudo without a password"],
   ],
   [
     "a path where the name of a secret is needed",
     () => goodConfig({ ssh: { privateKey: "~/.ssh/id_ed25519" } }),
     [
       'ssh.privateKey: "~/.ssh/id_ed25519" is not the name of a config key',
-      "cure: pulumi config set --secret sshPrivateKey < KEYFILE, and write privateKey: sshPrivateKey",
+      "fix: pulumi config set --secret sshPrivateKey < KEYFILE, and write privateKey: sshPrivateKey",
     ],
   ],
   [
@@ -176,7 +176,7 @@ const CASES: Case[] = [
     () => goodConfig({ ssh: { privateKey: PRIVATE_KEY } }),
     [
       "ssh.privateKey: (a private key, not printed) is a key where the name of a secret is needed",
-      "cure: treat that key as leaked; pulumi config set --secret sshPrivateKey < KEYFILE, and write privateKey: sshPrivateKey",
+      "fix: treat that key as leaked; pulumi config set --secret sshPrivateKey < KEYFILE, and write privateKey: sshPrivateKey",
     ],
   ],
 ];

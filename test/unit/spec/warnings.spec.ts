@@ -20,73 +20,73 @@ type Case = [title: string, config: () => unknown, expected: string[], living?: 
 
 const CASES: Case[] = [
   [
-    "a missing master of a living cluster",
+    "a missing master of a running cluster",
     () => without(["master-3"]),
     [
-      "hosts: 2 masters where profile small has 3",
-      "cure: add 1 master soon: the cluster has less redundancy than its profile promises",
+      "hosts: 2 control plane nodes where profile small has 3",
+      "fix: add 1 control plane node soon: the cluster has less redundancy than its profile promises",
     ],
     true,
   ],
   [
-    "a missing etcd member of a living cluster",
+    "a missing etcd member of a running cluster",
     () => without(["etcd-3"]),
     [
       "hosts: 2 etcd members where profile small has 3",
-      "cure: add 1 etcd member soon: the cluster has less redundancy than its profile promises",
+      "fix: add 1 etcd member soon: the cluster has less redundancy than its profile promises",
     ],
     true,
   ],
   [
-    "a master that joins a living cluster before another one leaves",
+    "a control plane node that joins a running cluster before another one leaves",
     () => edited((config) => void config.hosts.push(rawHost("master", 4))),
     [
-      "hosts: 4 masters where profile small has 3",
-      "cure: delete 1 master soon: the profile allows one more only for a replacement",
+      "hosts: 4 control plane nodes where profile small has 3",
+      "fix: delete 1 control plane node soon: the profile allows one more only for a replacement",
     ],
     true,
   ],
   [
-    "an etcd member that joins a living cluster before another one leaves",
+    "an etcd member that joins a running cluster before another one leaves",
     () => edited((config) => void config.hosts.push(rawHost("etcd", 4))),
     [
       "hosts: 4 etcd members where profile small has 3",
-      "cure: delete 1 etcd member soon: the profile allows one more only for a replacement",
+      "fix: delete 1 etcd member soon: the profile allows one more only for a replacement",
     ],
     true,
   ],
   [
-    "missing workers of a living cluster",
+    "missing workers of a running cluster",
     () => without(["worker-1", "worker-2", "worker-3"]),
     [
       "hosts: 0 workers where profile small has 3 to 10",
-      "cure: add 3 workers soon: the cluster has less redundancy than its profile promises",
+      "fix: add 3 workers soon: the cluster has less redundancy than its profile promises",
       "monitoring.enabled: true runs 2 Prometheus and 3 Alertmanagers, each on a worker of its own, and there are 0 workers: the rest stays Pending, and an `up` that changes them fails",
-      "cure: add 3 workers, or set monitoring.enabled: false",
+      "fix: add 3 workers, or set monitoring.enabled: false",
     ],
     true,
   ],
   [
-    "a missing load balancer of a living cluster",
+    "a missing load balancer of a running cluster",
     () => without(["lb-2"]),
-    ["hosts: 1 load balancer has no partner: its loss takes the API away", "cure: add 1 load balancer soon"],
+    ["hosts: 1 load balancer has no partner: its loss takes the API away", "fix: add 1 load balancer soon"],
     true,
   ],
   [
-    "an even number of etcd members of a living cluster",
+    "an even number of etcd members of a running cluster",
     () => fourMembers(),
     [
       "hosts: 4 etcd members are an even number: the quorum is 3, so they survive the loss of 1, as 3 do",
-      "cure: use 3 or 5",
+      "fix: use 3 or 5",
     ],
     true,
   ],
   [
-    "an even number of masters with external etcd",
+    "an even number of control plane nodes with external etcd",
     () => edited((config) => void config.hosts.push(rawHost("master", 4)), largeConfig(50)),
     [
-      "hosts: 4 masters are an even number, which is allowed with external etcd, but not tried",
-      "cure: use 3 or 5",
+      "hosts: 4 control plane nodes are an even number, which is allowed with external etcd, but not tried",
+      "fix: use 3 or 5",
     ],
   ],
   [
@@ -94,15 +94,15 @@ const CASES: Case[] = [
     () => goodConfig({ endpoint: { address: "192.168.20.100", dnsName: "api.example.com" } }),
     [
       "endpoint.address: \"192.168.20.100\" is in no load balancer's /24, and VRRP can't move an address beyond a layer-2 network",
-      "cure: choose an address of their network, or go on if that network is larger",
+      "fix: choose an address of their network, or go on if that network is larger",
     ],
   ],
   [
-    "a VIP beside the masters, but far from the load balancers",
+    "a VIP beside the control plane nodes, but far from the load balancers",
     () => withHost("lb-1", { address: "192.168.20.11" }, withHost("lb-2", { address: "192.168.20.12" })),
     [
       "endpoint.address: \"192.168.10.100\" is in no load balancer's /24, and VRRP can't move an address beyond a layer-2 network",
-      "cure: choose an address of their network, or go on if that network is larger",
+      "fix: choose an address of their network, or go on if that network is larger",
     ],
   ],
   [
@@ -110,7 +110,7 @@ const CASES: Case[] = [
     () => goodConfig({ network: { proxyMode: "ipvs" } }),
     [
       'network.proxyMode: "ipvs" is deprecated since Kubernetes 1.35 and off by default from 1.40 on (KEP-5495)',
-      "cure: write nftables or iptables",
+      "fix: write nftables or iptables",
     ],
   ],
   [
@@ -118,13 +118,16 @@ const CASES: Case[] = [
     () => largeConfig(98, { network: { cni: "kube-router" } }),
     [
       'network.cni: "kube-router" connects each of 101 nodes with each by BGP, which is known to hold to 100',
-      "cure: write calico",
+      "fix: write calico",
     ],
   ],
   [
-    "all masters of a living cluster in one rack",
+    "all control plane nodes of a running cluster in one rack",
     () => placed("rack", { "master-1": "r1", "master-2": "r1", "master-3": "r1", "worker-1": "r2" }),
-    ['hosts: rack "r1" holds all 3 masters: its loss takes the API away', "cure: spread them over r1, r2"],
+    [
+      'hosts: rack "r1" holds all 3 control plane nodes: its loss takes the API away',
+      "fix: spread them over r1, r2",
+    ],
     true,
   ],
   [
@@ -132,7 +135,7 @@ const CASES: Case[] = [
     () => placed("rack", { "etcd-1": "r1", "etcd-2": "r1", "etcd-3": "r2" }),
     [
       'hosts: rack "r1" holds 2 of 3 etcd members: without it the rest has no quorum',
-      "cure: let no rack hold more than 1",
+      "fix: let no rack hold more than 1",
     ],
   ],
   [
@@ -143,45 +146,54 @@ const CASES: Case[] = [
         { "etcd-1": "r1", "etcd-2": "r1", "etcd-3": "r2", "etcd-4": "r2", "etcd-5": "r3", "worker-1": "r4" },
         largeConfig(50),
       ),
-    ['hosts: rack "r1" holds 2 of 5 etcd members while rack "r4" holds none', 'cure: move one to rack "r4"'],
+    ['hosts: rack "r1" holds 2 of 5 etcd members while rack "r4" holds none', 'fix: move one to rack "r4"'],
   ],
   [
     "a rack whose loss takes the quorum, named last",
     () => placed("rack", { "etcd-1": "r1", "etcd-2": "r2", "etcd-3": "r2" }),
     [
       'hosts: rack "r2" holds 2 of 3 etcd members: without it the rest has no quorum',
-      "cure: let no rack hold more than 1",
+      "fix: let no rack hold more than 1",
     ],
   ],
   [
     "two masters in a rack while another has none",
     () => placed("rack", { "master-1": "r1", "master-2": "r1", "master-3": "r2", "worker-1": "r3" }),
-    ['hosts: rack "r1" holds 2 of 3 masters while rack "r3" holds none', 'cure: move one to rack "r3"'],
+    [
+      'hosts: rack "r1" holds 2 of 3 control plane nodes while rack "r3" holds none',
+      'fix: move one to rack "r3"',
+    ],
   ],
   [
     "both load balancers in one rack",
     () => placed("rack", { "lb-1": "r1", "lb-2": "r1", "worker-1": "r2" }),
     [
       'hosts: rack "r1" holds both load balancers: its loss takes the API away',
-      "cure: spread them over r1, r2",
+      "fix: spread them over r1, r2",
     ],
   ],
   [
-    "all masters in one of two zones",
+    "all control plane nodes in one of two zones",
     () => placed("zone", { "master-1": "a", "master-2": "a", "master-3": "a", "worker-1": "b" }),
-    ['hosts: zone "a" holds all 3 masters: its loss takes the API away', "cure: spread them over a, b"],
+    [
+      'hosts: zone "a" holds all 3 control plane nodes: its loss takes the API away',
+      "fix: spread them over a, b",
+    ],
   ],
   [
-    "a master with too few CPUs",
+    "a control plane node with too few CPUs",
     () => withHost("master-1", { cpus: 2 }),
-    ["hosts[2].cpus: 2 is less than the 4 CPUs that a master needs", "cure: give it 4 or more (8 advised)"],
+    [
+      "hosts[2].cpus: 2 is less than the 4 CPUs that a control plane node needs",
+      "fix: give it 4 or more (8 advised)",
+    ],
   ],
   [
-    "a master with too little memory",
+    "a control plane node with too little memory",
     () => withHost("master-1", { memoryGiB: 4 }),
     [
-      "hosts[2].memoryGiB: 4 is less than the 8 GiB that a master needs",
-      "cure: give it 8 or more (16 advised)",
+      "hosts[2].memoryGiB: 4 is less than the 8 GiB that a control plane node needs",
+      "fix: give it 8 or more (16 advised)",
     ],
   ],
   [
@@ -192,7 +204,7 @@ const CASES: Case[] = [
       ),
     [
       "hosts: 3 workers lose 34 % of their CPUs when the largest fails, more than the 30 % kept free",
-      "cure: keep 34 % free, or add workers",
+      "fix: keep 34 % free, or add workers",
     ],
   ],
 ];

@@ -13,7 +13,7 @@ describe("a first build with five faulty hosts, external etcd", () => {
 
   const faults = new Map<RegExp, () => Promise<unknown>>([
     [
-      /e1: \/var\/lib\/etcd\/member exists already\. Likely cause: .*member of etcd before\. Next: .*rm -rf/,
+      /e1: \/var\/lib\/etcd\/member exists already\. Likely cause: .*etcd member before\. Next: .*rm -rf/,
       () => runOn("e1", "rmdir /var/lib/etcd/member"),
     ],
     [

@@ -20,7 +20,7 @@ describe("a change of a running cluster's config", () => {
     await editConfig((cluster) => Object.assign(cluster["network"] as object, { podCidr: "10.200.0.0/16" }));
     assert.match(
       await refusedPreview(),
-      /network\.podCidr: 10\.200\.0\.0\/16 was 10\.244\.0\.0\/16 when the cluster was built[^]*cure: take the change back/,
+      /network\.podCidr: 10\.200\.0\.0\/16 was 10\.244\.0\.0\/16 when the cluster was built[^]*fix: take the change back/,
     );
     await editConfig((cluster) => delete (cluster["network"] as Record<string, unknown>)["podCidr"]);
   });

@@ -60,7 +60,7 @@ describe("failover", () => {
   });
 
   it("keeps the API available when a master and a host of etcd lose power, and both rejoin after their boot", async () => {
-    const gap = await gapDuring("a master and an etcd member without power", async () => {
+    const gap = await gapDuring("a control plane node and an etcd member without power", async () => {
       await Promise.all([hosts.kill(lab, "m3"), hosts.kill(lab, "e2")]);
     });
     assert(gap < 8, `gap ${gap} s`);

@@ -21,7 +21,7 @@ describe("a cluster that lost all hosts of its external etcd", () => {
 
   for (const [title, lost] of [
     ["", MEMBERS],
-    [", with all masters lost too", [...MEMBERS, ...MASTERS]],
+    [", with all control plane nodes lost too", [...MEMBERS, ...MASTERS]],
   ] as const)
     it(`gets no empty etcd from \`up\` on new hosts, and is recovered by \`ha restore\`${title}`, async function () {
       this.timeout(scaled(1200) * 1000);

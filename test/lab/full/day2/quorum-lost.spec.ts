@@ -106,7 +106,7 @@ describe("etcd that lost its quorum", () => {
     const refusal = await ha("restore", "--yes");
     assert.match(refusal.output, /no answer by ssh: e3, m3\. Next: .*--without e3,m3/);
     const tooFew = await ha("restore", "--yes", "--without", "e2,e3,m3");
-    assert.match(tooFew.output, /only 1 of 3 hosts of etcd are reachable/);
+    assert.match(tooFew.output, /only 1 of 3 etcd hosts are reachable/);
     const output = await restoreWithoutLoss(safe, ["--without", "e3,m3"], {
       after: async () => {
         await Promise.all(["e3", "m3"].map((host) => hosts.start(lab, host)));

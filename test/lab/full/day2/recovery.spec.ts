@@ -140,12 +140,20 @@ describe("docs/operations/recovery", () => {
     }
   });
 
-  itRepairs("certificates.md", "expired certificates of kubeadm on every master", async ([repair = ""]) => {
-    await Promise.all(["m1", "m2", "m3"].map(expireCertificates));
-    await assertReported("certificates", /^ended, .* on m1, .* on m2, .* on m3$/, /^ha repair certificates$/);
-    await runAsOperator(repair);
-    await assertHealthy();
-  });
+  itRepairs(
+    "certificates.md",
+    "expired certificates of kubeadm on every control plane node",
+    async ([repair = ""]) => {
+      await Promise.all(["m1", "m2", "m3"].map(expireCertificates));
+      await assertReported(
+        "certificates",
+        /^ended, .* on m1, .* on m2, .* on m3$/,
+        /^ha repair certificates$/,
+      );
+      await runAsOperator(repair);
+      await assertHealthy();
+    },
+  );
 
   itRepairs("certificates.md", "a kubelet's expired certificate", async ([, repair = ""]) => {
     await expireKubeletCertificate("w2");

@@ -88,7 +88,10 @@ describe("masters with stacked etcd that lose their data", () => {
     await reinstall(["m1", "m2"], STACKED);
     const { code, output } = await ha("restore", "--yes");
     assert.equal(code, 3, output);
-    assert.match(output, /most masters were reinstalled.* Next: docs\/operations\/masters-lost\.md/);
+    assert.match(
+      output,
+      /most control plane nodes were reinstalled.* Next: docs\/operations\/masters-lost\.md/,
+    );
     await etcdctl("m3", "snapshot save /root/snapshot.db >&2");
     const snapshot = await runOn("m3", "base64 -w0 /root/snapshot.db");
     await reinstall(["m3"], STACKED);

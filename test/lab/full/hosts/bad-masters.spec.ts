@@ -47,7 +47,7 @@ async function assertLeavesFirst(dead: string, joins: string): Promise<void> {
 }
 
 for (const shape of TOPOLOGIES)
-  describe(`awkward changes of masters, with ${shape.topology} etcd`, () => {
+  describe(`awkward changes of control plane nodes, with ${shape.topology} etcd`, () => {
     withSampleCluster(shape);
     const others = hostsOf(shape).flatMap(({ name, role }) => (role === "master" ? [] : [name]));
     const assertMasters = (...masters: string[]) => assertHosts(new Set([...masters, ...others]));
@@ -79,7 +79,7 @@ for (const shape of TOPOLOGIES)
       await hosts.kill(lab, "m4");
       await deleteLines("m4");
       assert.match(await failingUpWithClients(WORKER), /m4 left the cluster, but can't be wiped.*lost: true/);
-      assert((await secondsToMessage(/m4 .*put its lines back.*lost: true/)) < 60);
+      assert((await secondsToMessage(/m4 .*put its entry back.*lost: true/)) < 60);
       await assertMasters("m1", "m5");
     });
 

@@ -95,7 +95,7 @@ describe("a host of external etcd", () => {
     await hosts.kill(lab, "e4");
     await deleteLines("e4");
     assert.match(await failingUpWithClients(), /e4 left the cluster, but can't be wiped.*lost: true/);
-    assert((await secondsToMessage(/e4 .*put its lines back.*lost: true/)) < 60);
+    assert((await secondsToMessage(/e4 .*put its entry back.*lost: true/)) < 60);
     assert.deepEqual(await members("e1"), ["e1", "e3"]);
   });
 

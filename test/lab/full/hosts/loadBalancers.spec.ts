@@ -78,7 +78,7 @@ for (const shape of TOPOLOGIES)
       await hosts.kill(lab, "lb1");
       await deleteLines("lb1");
       await failingUpWithClients();
-      assert((await secondsToMessage(/lb1 .*put its lines back.*lost: true/)) < 60);
+      assert((await secondsToMessage(/lb1 .*put its entry back.*lost: true/)) < 60);
       assert.deepEqual(await vipOwners(), ["lb3"]);
       await hosts.start(lab, "lb1");
       await upWithOwners(["lb3"]);

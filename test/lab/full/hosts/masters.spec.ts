@@ -27,7 +27,7 @@ async function assertMasters(...names: string[]): Promise<void> {
 }
 
 for (const shape of TOPOLOGIES)
-  describe(`a master, with ${shape.topology} etcd`, () => {
+  describe(`a control plane node, with ${shape.topology} etcd`, () => {
     withSampleCluster(shape);
 
     it("is added while none leaves", async () => {

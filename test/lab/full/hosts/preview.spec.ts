@@ -68,7 +68,7 @@ for (const shape of TOPOLOGIES)
       assertSays(output, `Votes in etcd: 3 of 3, 2 needed; without ${leaves}: 2 of 2, 2 needed\n`);
       assert.match(output, /Pods that have to move: .*\d+ from w1\n/);
       assert.match(output, /Disruption budgets that allow no eviction now: .*default\/kept \(on w1\)/);
-      assert.doesNotMatch(output, /Not judged/);
+      assert.doesNotMatch(output, /Not checked/);
       await editConfig((cluster) => (cluster.hosts = cluster.hosts.filter(({ name }) => name !== "w9")));
       await restoreLines("w1");
     });

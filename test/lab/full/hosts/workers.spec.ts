@@ -134,7 +134,7 @@ function deadWorker(shape: Shape): void {
     assert(!(await nodeNames()).includes("w4"));
     await hosts.start(lab, "w4");
     await setLost("w4", false);
-    assert.match(await failingUp(), /w4 is in the config, but its removal has begun.*delete its lines/);
+    assert.match(await failingUp(), /w4 is in the config, but its removal has begun.*delete its entry/);
     await deleteLines("w4");
     await up();
     await assertWiped("w4");
@@ -157,7 +157,7 @@ function deadWorker(shape: Shape): void {
     await hosts.kill(lab, "w4");
     await deleteLines("w4");
     assert.match(await failingUpWithClients(), /w4 left the cluster, but can't be wiped.*lost: true/);
-    assert((await secondsToMessage(/w4 .*put its lines back.*lost: true/)) < 60);
+    assert((await secondsToMessage(/w4 .*put its entry back.*lost: true/)) < 60);
     assert(!(await nodeNames()).includes("w4"));
   });
 
