@@ -13,8 +13,8 @@ import { logIn, LoginError, sshCommand, UnreachableError } from "./sshLogin";
 
 export { LoginError, UnreachableError };
 
-/** Begins every command: all of them talk to the cluster, never through the host's proxy. */
-const DIRECT = withoutHeader(shellFile(DIRECT_SCRIPT)).replaceAll(/^ *#.*\n/gm, "");
+/** Begins the commands that talk to the cluster, never through the host's proxy. Encoded, as a login shell such as csh refuses several lines. */
+const DIRECT = `eval "$(echo ${Buffer.from(withoutHeader(shellFile(DIRECT_SCRIPT))).toString("base64")} | base64 -d)"`;
 
 /** A hardened secure_path of sudo may lack the directories of the package's programs. */
 const PATH = "export PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/sbin";
@@ -35,6 +35,8 @@ export class RemoteError extends AdvisedError {
 
 /** Input and output of a command. */
 export interface RunOptions {
+  /** Leaves the host's proxy in the environment, for a program that decides itself; false by default. */
+  readonly hostProxy?: boolean;
   /** Standard input. Secrets are passed here, as a command line is visible to all users of the host. */
   readonly input?: string | Readable;
   /** Called with each line of standard error. */
@@ -63,9 +65,10 @@ export class Remote {
   async run(command: string, options: RunOptions = {}): Promise<string> {
     const client = await this.client();
     const root = this.host.ssh.user === "root" ? "" : "sudo -n ";
+    const direct = options.hostProxy === true ? "" : `${DIRECT}; `;
     return new Promise((resolve, reject) =>
       client.exec(
-        `echo ${MARK}; ${root}bash -c ${shellQuote(`${PATH}\n${DIRECT}\n${command}`)}`,
+        `echo ${MARK}; ${root}bash -c ${shellQuote(`${PATH}; ${direct}${command}`)}`,
         (error, channel) => {
           if (error) reject(new RemoteError(this.host.name, undefined, error.message));
           else this.transfer(channel, options).then(resolve, reject);

@@ -25,6 +25,8 @@ export interface MonitoringArgs {
   namespace?: pulumi.Resource;
   /** Storage class of the volumes; default: the cluster's default class. */
   volumeClass?: string;
+  /** Whether control plane nodes with the label `node-role.kubernetes.io/worker` count as workers; false by default. */
+  controlPlaneWorks?: boolean;
   /** Resources to wait for: nodes, and the storage class. */
   after?: pulumi.Resource[];
 }
@@ -55,7 +57,11 @@ export class Monitoring extends pulumi.ComponentResource {
     this.ready = [
       kubeStateMetrics(name, { namespace, maxNodes, after }, inNamespace),
       alertmanager(name, { ...volumeArgs, receivers, secrets }, inNamespace),
-      prometheus(name, { ...volumeArgs, monitoring, scrapeTargets }, inNamespace),
+      prometheus(
+        name,
+        { ...volumeArgs, monitoring, scrapeTargets, controlPlaneWorks: args.controlPlaneWorks },
+        inNamespace,
+      ),
       ...(grafanaParts ? [grafanaParts.deployment] : []),
     ];
     this.registerOutputs();

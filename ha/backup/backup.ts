@@ -50,7 +50,7 @@ async function onOneMember(
   const member = await firstAnswering(members);
   process.exitCode = 2;
   const result = await progress.stage(`${command} on ${member.host.name}`, () =>
-    runCommand(member, `${BACKUP} ${command}`),
+    runCommand(member, `${BACKUP} ${command}`, { hostProxy: true }),
   );
   process.exitCode = result === "" ? 1 : 0;
   process.stdout.write(

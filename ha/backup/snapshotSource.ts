@@ -59,7 +59,10 @@ export async function listSnapshots(
   const lists = await Promise.all(
     members.map(async (member): Promise<[string, Listed]> => {
       try {
-        const list = await member.run(`[ ! -x ${BACKUP} ] || ${BACKUP} list`, { onLine: say });
+        const list = await member.run(`[ ! -x ${BACKUP} ] || ${BACKUP} list`, {
+          onLine: say,
+          hostProxy: true,
+        });
         // The program is missing if the backup is disabled.
         return [
           member.host.name,
@@ -182,7 +185,7 @@ async function fromMember(
   // For a snapshot on the host itself `fetch` is not needed; it would wait for the lock of a running backup.
   const path = snapshot.where.includes("host")
     ? `${FOLDER}/${snapshot.name}.db`
-    : await remote.run(`${BACKUP} fetch ${shellQuote(snapshot.name)}`);
+    : await remote.run(`${BACKUP} fetch ${shellQuote(snapshot.name)}`, { hostProxy: true });
   return {
     name: snapshot.name,
     title: `snapshot ${snapshot.name}`,

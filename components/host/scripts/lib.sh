@@ -281,7 +281,7 @@ start_unit() {
 
 # note_start UNIT FILE...: notes the files with which a unit was started, for start_unit.
 note_start() {
-  files_sum "${@:2}" | put_file "$STATE_DIR/applied/$1" 0644
+  files_sum "${@:2}" | put_file "$STATE_DIR/applied/$1" 0600
 }
 
 # files_sum FILE...: prints one sum of these files and their names.

@@ -8,7 +8,7 @@ readonly REQUIRED_SYSCTLS=/etc/sysctl.d/zz-ha-kubernetes.conf
 readonly CONNTRACK_SYSCTLS=/etc/sysctl.d/90-ha-kubernetes-conntrack.conf
 readonly NETWORKD_DROP_IN=/etc/systemd/networkd.conf.d/90-ha-kubernetes.conf
 # The services of a node that talk only to the cluster.
-readonly DIRECT_UNITS=(kubelet kubelet-serving-approver ha-kubernetes-leave)
+readonly DIRECT_UNITS=(kubelet kubelet-serving-approver ha-kubernetes-leave ha-kubernetes-node-labels)
 
 node_defaults() {
   node_required_sysctls

@@ -27,7 +27,7 @@ node_stage() {
   else
     step "defaults" node_defaults
     node_runtime
-    node_sum | put_file "$STATE_DIR/applied/node" 0644
+    node_sum | put_file "$STATE_DIR/applied/node" 0600
   fi
   step "registries" node_registries
   step "images" node_images
@@ -88,7 +88,7 @@ node_restart() {
   step "ready" retry 300 2 node_reports "$ready" "$since" || die \
     "the node is not Ready 5 minutes after its restart: $(node_status '{.message}' | cut -c1-200)" \
     "the new container runtime or kubelet does not work here" "on the host: journalctl -u kubelet -u containerd -n 50"
-  node_sum | put_file "$STATE_DIR/applied/node" 0644
+  node_sum | put_file "$STATE_DIR/applied/node" 0600
   rm -f "$before"
 }
 
@@ -138,7 +138,7 @@ node_rejoin() {
   nodes=$(node_kubectl --request-timeout 10s get --raw "/api/v1/nodes?fieldSelector=metadata.name%3D${param[host]}") || return 0
   [[ $nodes = *'"items":[]'* ]] || return 0
   node_runtime
-  node_sum | put_file "$STATE_DIR/applied/node" 0644
+  node_sum | put_file "$STATE_DIR/applied/node" 0600
   # `kubeadm reset` leaves the old node's pod network.
   rm -f /etc/cni/net.d/*
   mv -f "$STATE_DIR/built" "$STATE_DIR/kubeadm-started"

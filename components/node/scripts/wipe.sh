@@ -2,7 +2,7 @@
 # shellcheck disable=SC2154
 set -euo pipefail
 
-own_paths+=(/etc/kubernetes /etc/cni /etc/containerd /opt/cni /opt/containerd /var/lib/cni
+own_paths+=(/etc/kubernetes /etc/cni /etc/containerd /opt/cni /var/lib/cni
   /etc/systemd/system/{kubelet.service,kubelet.service.d,containerd.service,swap.target}
   /usr/local/bin/{containerd,containerd-shim-runc-v2,ctr,kubelet,kubeadm,kubectl} /usr/local/sbin/runc)
 
@@ -25,6 +25,8 @@ node_wipe() {
   rm -rf /run/flannel /etc/modules-load.d/ha-kubernetes.conf /etc/tmpfiles.d/ha-kubernetes.conf /etc/sysctl.d/90-ha-kubernetes.conf
   wipe_data_directories
   [ -z "${LOCAL_PATH:-}" ] || wipe_local_volumes
+  # containerd makes them for plugins.
+  rmdir /opt/containerd/{bin,lib} /opt/containerd 2>/dev/null || true
   wipe_fstab
   "${1:-true}"
   wipe_common

@@ -58,7 +58,7 @@ describe("the site company.yaml", () => {
 
   it("pulls from its registry, and runs no pod on the GPU host that does not ask for it", async () => {
     const pod = ["mirrored", "--image=docker.io/library/mirrored:1", "--restart=Never"];
-    await kubectl("-n", "kube-system", "run", ...pod, "--command", "--", "true");
+    await kubectl("-n", "kube-system", "run", ...pod, "--command", "--", "env");
     await waitFor(60, "-n", "kube-system", "--for=jsonpath={.status.phase}=Succeeded", "pod/mirrored");
     const onGpuHost = "--field-selector=spec.nodeName=node-4.corp.example";
     const owners = "jsonpath={.items[*].metadata.ownerReferences[0].kind}";
