@@ -37,7 +37,7 @@ export interface Profile {
 export const PROFILES: Record<ProfileName, Profile> = {
   compact: {
     masters: { min: 3, max: 3 },
-    workers: { min: 1, max: 10 },
+    workers: { min: 3, max: 10 },
     etcdMembers: { min: 3, max: 3 },
     topologies: ["stacked"],
     redundancy: 1,

@@ -61,8 +61,7 @@ export function proposeRoles(hosts: readonly Candidate[], balancers: boolean): P
   );
 
   const others = without(rest, etcd);
-  const fresh = had("worker").length === 0;
-  const tooFew = others.length < (fresh ? small.workers.min : 1);
+  const tooFew = others.length + stillWorking.length < small.workers.min;
   const sharing = tooFew ? masters : stillWorking;
   const workers = [...sharing, ...others];
 

@@ -45,7 +45,7 @@ describe("a living cluster's worker", () => {
     config.hosts.push(rawHost("worker", 4));
     deepEqual(
       refusal(config).filter((line) => line.includes("worker-3")),
-      ["hosts (worker-3): master was worker when the cluster was built, and a host keeps its role"],
+      ["hosts (worker-3): control-plane was worker when the cluster was built, and a host keeps its roles"],
     );
   });
 });

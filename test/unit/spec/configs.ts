@@ -134,7 +134,7 @@ export function placed(
   );
 }
 
-/** Everything that parsing says, printed as "path: value message" and "cure: ..." lines. */
+/** Everything that parsing says, printed as "path: value message" and "fix: ..." lines. */
 export function problemsOf(config: unknown, options?: ParseOptions): string[] {
   try {
     parseCluster(config, options);

@@ -39,7 +39,7 @@ describe("what Prometheus keeps", () => {
   it("is refused if it is larger than the volume, with a size that fits", () => {
     deepEqual(problemsOf(goodConfig({ monitoring: { retentionDays: 90 } })), [
       "monitoring.retentionDays: 90 days of 6 nodes take about 101 GiB, and the volume has 40",
-      "cure: write monitoring.volumeGiB: 101 or more, or 35 days",
+      "fix: write monitoring.volumeGiB: 101 or more, or 35 days",
     ]);
     deepEqual(problemsOf(goodConfig({ monitoring: { retentionDays: 90, volumeGiB: 101 } })), []);
     deepEqual(problemsOf(goodConfig({ monitoring: { retentionDays: 35 } })), []);
@@ -52,9 +52,9 @@ describe("services in the config", () => {
     const storage = { localPath: { enabled: false } };
     deepEqual(problemsOf(goodConfig({ storage })), [
       "monitoring.enabled: true needs volumes, and no kind of volume is on",
-      "cure: set storage.localPath.enabled, storage.ceph or storage.nfs, or monitoring.enabled: false",
+      "fix: set storage.localPath.enabled, storage.ceph or storage.nfs, or monitoring.enabled: false",
       "logs.enabled: true needs volumes, and no kind of volume is on",
-      "cure: set storage.localPath.enabled, storage.ceph or storage.nfs, or logs.enabled: false",
+      "fix: set storage.localPath.enabled, storage.ceph or storage.nfs, or logs.enabled: false",
     ]);
     const off = { monitoring: { enabled: false }, logs: { enabled: false } };
     equal(parseCluster(goodConfig({ storage, ...off })).storage.defaultClass, undefined);
@@ -63,7 +63,7 @@ describe("services in the config", () => {
   it("logs that don't fit their volume are refused, with a size that fits", () => {
     deepEqual(problemsOf(goodConfig({ logs: { retentionDays: 90 } })), [
       "logs.retentionDays: 90 days of 6 nodes take about 53 GiB, and the volume has 20",
-      "cure: write logs.volumeGiB: 53 or more, or 33 days, or take a bucket (logs.s3)",
+      "fix: write logs.volumeGiB: 53 or more, or 33 days, or take a bucket (logs.s3)",
     ]);
     deepEqual(problemsOf(goodConfig({ logs: { retentionDays: 90, volumeGiB: 53 } })), []);
     // It drops its oldest days.
@@ -87,13 +87,13 @@ describe("services in the config", () => {
     const pending = "the rest stays Pending, and an `up` that changes them fails";
     deepEqual(fewer(two, all), [
       `monitoring.enabled: true runs 3 Alertmanagers, each on a worker of its own, and there are 2 workers: ${pending}`,
-      "cure: add 1 worker, or set monitoring.enabled: false",
+      "fix: add 1 worker, or set monitoring.enabled: false",
       `logs.enabled: true runs 3 Loki, each on a worker of its own, and there are 2 workers: ${pending}`,
-      "cure: add 1 worker, or set logs.enabled: false",
+      "fix: add 1 worker, or set logs.enabled: false",
     ]);
     deepEqual(fewer(one, { logs: { store: "victorialogs" } }), [
       `monitoring.enabled: true runs 2 Prometheus and 3 Alertmanagers, each on a worker of its own, and there is 1 worker: ${pending}`,
-      "cure: add 2 workers, or set monitoring.enabled: false",
+      "fix: add 2 workers, or set monitoring.enabled: false",
     ]);
     deepEqual(fewer(two, { monitoring: { enabled: false } }), []);
     deepEqual(fewer(one, { monitoring: { enabled: false }, logs: { enabled: false, s3 } }), []);
@@ -106,11 +106,11 @@ describe("services in the config", () => {
       goodConfig({ monitoring: { receivers: { email: { ...email, ...more } } } });
     deepEqual(problemsOf(withMail({ username: "k8s" })), [
       'monitoring.receivers.email.username: "k8s" needs passwordSecret too, for the login to the mail server',
-      "cure: write both, or delete it",
+      "fix: write both, or delete it",
     ]);
     deepEqual(problemsOf(withMail({ passwordSecret: "alertMailPassword" })), [
       'monitoring.receivers.email.passwordSecret: "alertMailPassword" needs username too, for the login to the mail server',
-      "cure: write both, or delete it",
+      "fix: write both, or delete it",
     ]);
     deepEqual(problemsOf(withMail({ username: "k8s", passwordSecret: "alertMailPassword" })), []);
     deepEqual(problemsOf(withMail({})), []);
@@ -121,11 +121,11 @@ describe("services in the config", () => {
     deepEqual(problemsOf(goodConfig({ logs: { s3 } })), []);
     deepEqual(problemsOf(goodConfig({ logs: { store: "victorialogs", s3 } })), [
       'logs.s3: "lines" is not used by VictoriaLogs',
-      "cure: write logs.store: loki, or delete it",
+      "fix: write logs.store: loki, or delete it",
     ]);
     deepEqual(problemsOf(goodConfig({ logs: { s3: { ...s3, bucket: "My.Bucket" } } })), [
       'logs.s3.bucket: "My.Bucket" is not the name of a bucket (3 to 63 lower case letters, digits and hyphens)',
-      "cure: write it like cluster-backups",
+      "fix: write it like cluster-backups",
     ]);
   });
 
@@ -133,7 +133,7 @@ describe("services in the config", () => {
     const s3 = { bucket: "lines", accessKeySecret: "logsKey", secretKeySecret: "logsSecret" };
     deepEqual(warningsOf(goodConfig({ logs: { s3: { ...s3, url: "http://10.0.0.1:9000" } } })), [
       'logs.s3.url: "http://10.0.0.1:9000" takes what is logged over the network in clear',
-      "cure: give the store a certificate and write https",
+      "fix: give the store a certificate and write https",
     ]);
     deepEqual(warningsOf(goodConfig({ logs: { s3: { ...s3, url: "https://10.0.0.1:9000" } } })), []);
   });
@@ -165,7 +165,7 @@ describe("services in the config", () => {
 
   it("a receiver without the name of its secret is refused, with the key that lacks", () => {
     const lines = (receivers: object) => problemsOf(goodConfig({ monitoring: { receivers } }));
-    const address = "cure: add it: Name of the secret config key that holds its URL.";
+    const address = "fix: add it: Name of the secret config key that holds its URL.";
     for (const receiver of ["webhook", "watchdog"])
       deepEqual(lines({ [receiver]: {} }), [
         `monitoring.receivers.${receiver}.urlSecret: is missing`,
@@ -177,7 +177,7 @@ describe("services in the config", () => {
     ]);
     deepEqual(lines({ pagerduty: {} }), [
       "monitoring.receivers.pagerduty.routingKeySecret: is missing",
-      "cure: add it: Name of the secret config key that holds the routing key (Events API v2).",
+      "fix: add it: Name of the secret config key that holds the routing key (Events API v2).",
     ]);
   });
 
@@ -192,7 +192,7 @@ describe("services in the config", () => {
     );
     deepEqual(lines, [
       "monitoring.receivers.webhook.urlSecret: (a text, not printed) is not the name of a config key; if it is the secret itself, treat it as leaked",
-      "cure: pulumi config set --secret alertWebhook, and write alertWebhook here",
+      "fix: pulumi config set --secret alertWebhook, and write alertWebhook here",
       'monitoring.receivers.slack.channel: "a b" is not a channel',
       'fix: write it in quotes, such as "#alerts"',
     ]);
@@ -203,11 +203,11 @@ describe("services in the config", () => {
     deepEqual(problemsOf(goodConfig({ samples: all })), []);
     deepEqual(problemsOf(goodConfig({ samples: all, monitoring: { metricsServer: false } })), [
       "samples.nginxHa: true scales by usage, which the metrics server measures",
-      "cure: set monitoring.metricsServer: true, or samples.nginxHa: false",
+      "fix: set monitoring.metricsServer: true, or samples.nginxHa: false",
     ]);
     deepEqual(problemsOf(goodConfig({ samples: { nginxImage: "nginx:latest" } })), [
       'samples.nginxImage: "nginx:latest" is not an image with its registry and an exact tag',
-      "cure: write it like docker.io/library/nginx:1.28.0",
+      "fix: write it like docker.io/library/nginx:1.28.0",
     ]);
   });
 
@@ -221,16 +221,16 @@ describe("services in the config", () => {
     };
     deepEqual(problemsOf(goodConfig({ samples: { mysql }, ...bare })), [
       "samples.mysql.enabled: true needs volumes of class fast-ssd, which exists only with local volumes or Ceph",
-      "cure: set storage.localPath.enabled or storage.ceph, or samples.mysql.enabled: false",
+      "fix: set storage.localPath.enabled or storage.ceph, or samples.mysql.enabled: false",
     ]);
     const wrong = { engine: "postgres", image: "mysql", primary: "mysql-3" };
     deepEqual(problemsOf(goodConfig({ samples: { mysql: wrong } })), [
       'samples.mysql.engine: "postgres" is none of mysql, mariadb',
-      "cure: write one of these",
+      "fix: write one of these",
       'samples.mysql.image: "mysql" is not an image with its registry and an exact tag',
-      "cure: write it like docker.io/library/nginx:1.28.0",
+      "fix: write it like docker.io/library/nginx:1.28.0",
       'samples.mysql.primary: "mysql-3" is none of mysql-0, mysql-1, mysql-2',
-      "cure: did you mean mysql-0?",
+      "fix: did you mean mysql-0?",
     ]);
   });
 
@@ -247,12 +247,12 @@ describe("services in the config", () => {
   it("a folder of the host's system is refused", () => {
     const at = (folder: string) => problemsOf(goodConfig({ storage: { localPath: { folder } } }));
     deepEqual(at("/var/lib/kubelet"), [
-      'storage.localPath.folder: "/var/lib/kubelet" is a folder of the host\'s system',
-      "cure: choose one that holds nothing else, such as /var/lib/local-path",
+      'storage.localPath.folder: "/var/lib/kubelet" is a directory of the host\'s system',
+      "fix: choose one that holds nothing else, such as /var/lib/local-path",
     ]);
     deepEqual(at("data"), [
       'storage.localPath.folder: "data" is not an absolute path of letters, digits, - _ and . without a slash at its end',
-      "cure: write it like /var/lib/local-path",
+      "fix: write it like /var/lib/local-path",
     ]);
   });
 });

@@ -25,7 +25,7 @@ describe("a value in a message", () => {
   it("names the type that is needed", () => {
     equal(
       problemsOf(goodConfig({ loadBalancer: { nopreempt: 2 } })).join(" / "),
-      "loadBalancer.nopreempt: 2 is a number where true or false is needed / cure: write true or false, or delete the key",
+      "loadBalancer.nopreempt: 2 is a number where true or false is needed / fix: write true or false, or delete the key",
     );
   });
 });
