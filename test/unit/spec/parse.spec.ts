@@ -288,18 +288,19 @@ describe("parseCluster", () => {
     equal(problemsOf(config).length, 2);
   });
 
-  it("reads 500 workers within 100 ms of the processor", () => {
-    const config = largeConfig(500);
-    parseCluster(goodConfig());
-    ok(milliseconds(() => parseCluster(config)) < 100);
+  // Ten times the hosts take ten times as long; a rule that compared every two of them would take a hundred times.
+  it("reads ten times the workers in less than forty times the time", () => {
+    const [few = 0, many = 0] = [50, 500].map((workers) => {
+      const config = largeConfig(workers);
+      return milliseconds(() => Array.from({ length: 500 / workers }, () => parseCluster(config))) * workers;
+    });
+    ok(many < 40 * few, `${many / few} times`);
   });
 
-  it("reports the faults of 500 workers within 500 ms of the processor", () => {
+  it("reports the faults of all 500 workers", () => {
     const config = largeConfig(500);
     for (const host of config.hosts) host["ssh"] = {};
-    let lines = 0;
-    ok(milliseconds(() => (lines = problemsOf(config).length)) < 500);
-    equal(lines, 2 * 510);
+    equal(problemsOf(config).length, 2 * 510);
   });
 });
 

@@ -7,8 +7,8 @@ describe("local volumes of a worker that leaves", () => {
 
   const wipe = (folder: string) =>
     host.run({
-      phase: "worker_wipe_volumes",
-      shell: ["workers/scripts/worker.sh"],
+      phase: "wipe_local_volumes",
+      shell: ["node/scripts/wipe.sh"],
       variables: { ENDPOINT: "192.0.2.100:6443", LOCAL_PATH: folder },
     });
 

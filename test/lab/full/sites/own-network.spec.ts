@@ -11,6 +11,7 @@ import { ha, health } from "../../support/ha";
 import { assertWiped } from "../../support/hostAssertions";
 import { nodeNames, readyNodes } from "../../support/kubectl";
 import { editConfig, lab, progress, runOn, saveKubeconfig } from "../../support/lab";
+import { useSite } from "../../support/siteConfig";
 
 const NODES = [...MASTERS, "w1", "w2", "w3"];
 
@@ -33,7 +34,7 @@ const IMPORT_IMAGE = `bundle=http://${BUNDLE_SERVER.address}:${BUNDLE_SERVER.por
   curl -fsS -o /root/network.tar "$bundle/$(curl -fsS $bundle/manifest.txt | awk '/kube-router/ { print $2 }')"
   systemd-run --collect sh -c 'until /usr/local/bin/ctr -n k8s.io images import --local /root/network.tar; do sleep 3; done'`;
 
-describe("a cluster behind an external load balancer whose program installs its own pod network", () => {
+describe("the site own-network.yaml, behind an external load balancer, whose program installs its own pod network", () => {
   let engine: Engine;
   const up = (): Promise<EventFollower> => pulumiUp(lab, engine, progress);
 
@@ -45,12 +46,8 @@ describe("a cluster behind an external load balancer whose program installs its 
     await runOn("lb1", `cat >/root/balancer.cfg <<'END'\n${BALANCER}END\n`);
     await runOn("lb1", "systemd-run --collect --unit=balancer haproxy -W -f /root/balancer.cfg");
     await Promise.all(NODES.map((node) => runOn(node, IMPORT_IMAGE)));
-    await editConfig((cluster) => {
-      cluster.hosts = cluster.hosts.filter(({ name }) => name !== "lb1");
-      cluster["loadBalancer"] = { mode: "external" };
-      cluster["endpoint"] = { address: "192.168.10.11", dnsName: "api.example.com" };
-      cluster["network"] = { cni: "none" };
-    });
+    await runOn("lb1", "ip address add 192.168.10.100/32 dev host0");
+    await useSite("own-network.yaml");
   });
 
   it("is built by one `up`, whose checks wait for that network", async () => {
@@ -71,14 +68,14 @@ describe("a cluster behind an external load balancer whose program installs its 
   it("removes a dead worker", async () => {
     await hosts.kill(lab, "w3");
     await editConfig((cluster) => {
-      Object.assign(cluster.hosts.find(({ name }) => name === "w3") ?? {}, { lost: true });
+      Object.assign(cluster.hosts.find(({ name }) => name === "node3") ?? {}, { lost: true });
     });
     assertChecksPassed(await up());
-    assert.deepEqual(await nodeNames(), [...MASTERS, "w1", "w2"]);
+    assert.deepEqual(await nodeNames(), ["cp1", "cp2", "cp3", "node1", "node2"]);
   });
 
   it("reboots a worker", async () => {
-    const { code, output } = await ha("reboot", "w1");
+    const { code, output } = await ha("reboot", "node1");
     assert.equal(code, 0, output);
   });
 
