@@ -90,7 +90,9 @@ export async function editConfig(lab: Lab, change: (cluster: Config) => void): P
 }
 
 /** The services on the cluster: all whose images the lab can make. */
-function services({ without = [], onlyWebApp = false }: Shape) {
+function services({ without = [], onlyWebApp = false, profile }: Shape) {
+  // With all samples, three hosts with 2 CPUs each would have no room for the requests of mysql.
+  const allPages = !onlyWebApp && profile !== "compact";
   const on = (part: Part) => !without.includes(part);
   return {
     storage: { localPath: { enabled: on("storage") } },
@@ -106,8 +108,8 @@ function services({ without = [], onlyWebApp = false }: Shape) {
     ...(on("samples") && {
       samples: {
         webApp: true,
-        distributedApp: !onlyWebApp,
-        nginxHa: !onlyWebApp && on("metrics"),
+        distributedApp: allPages,
+        nginxHa: allPages && on("metrics"),
         nginxImage: LAB_NGINX_IMAGE,
         mysql: { enabled: !onlyWebApp && on("storage"), engine: "mariadb", image: LAB_MARIADB_IMAGE },
       },
