@@ -27,12 +27,12 @@ function wrongCount(props: Planned["props"], counted: Counted, count: number, no
 
 /** Violations of a rack or zone with more than half of the masters or etcd members. */
 function crowded(props: Planned["props"], domain: "rack" | "zone"): string[] {
-  return ["masters", "etcd"].flatMap((group) => {
+  return Object.entries({ masters: "control plane nodes", etcd: "etcd members" }).flatMap(([group, noun]) => {
     const domains = listAt(props, group).map((host) => textAt(host, domain));
     return [...new Set(domains)].flatMap((name) => {
       const count = domains.filter((other) => other === name).length;
       return name !== undefined && count >= quorum(domains.length)
-        ? [`has ${count} of ${domains.length} ${group} in ${domain} ${name}: put them into three ${domain}s`]
+        ? [`has ${count} of ${domains.length} ${noun} in ${domain} ${name}: put them into three ${domain}s`]
         : [];
     });
   });

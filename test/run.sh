@@ -38,9 +38,9 @@ shellcheck() { one_if_there shellcheck -x "${shell_files[@]}"; }
 
 shfmt() { one_if_there shfmt -i 2 -d "${shell_files[@]}"; }
 
-# All that no other part takes, so that a new folder is not forgotten.
+# All that no other part takes, so that a new folder is not forgotten. The longest of these specs mostly wait, so more jobs than CPUs.
 unit() {
-  specs --parallel --jobs 2 "test/**/*.spec.ts" \
+  specs --parallel --jobs 4 "test/**/*.spec.ts" \
     --ignore "test/component/**" --ignore "test/plugins/**" --ignore "test/docs/**" --ignore "test/lab/**"
 }
 

@@ -20,8 +20,13 @@ export async function registerNodes(
     master,
     hosts.nodes.map(({ host }) => host.name),
   );
-  const registered = (await master.run(`${KUBECTL} get nodes -o name`)).split("\n");
-  const missing = hosts.nodes.filter(({ host }) => !registered.includes(`node/${host.name}`));
+  const nodes = async (selector: string): Promise<string[]> =>
+    (await master.run(`${KUBECTL} get nodes ${selector} -o name`)).split("\n");
+  // With stacked etcd the kubelets of the control plane have just started, and may have registered their nodes without the role.
+  const [all, controlPlane] = [await nodes(""), await nodes("-l node-role.kubernetes.io/control-plane")];
+  const missing = hosts.nodes.filter(
+    ({ host }) => !(host.role === "master" ? controlPlane : all).includes(`node/${host.name}`),
+  );
   if (missing.length === 0) return;
   const names = missing.map(({ host }) => host.name).join(", ");
   await progress.stage(`nodes missing in the snapshot registered again: ${names}`, () =>

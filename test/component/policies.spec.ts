@@ -105,8 +105,8 @@ describe("policies, for our own stacks", () => {
     );
     const quorum = RULES.filter(({ name }) => name.startsWith("quorum-over-"));
     assert.deepEqual(violations(planOf(run), quorum), [
-      "quorum-over-racks: dev has 2 of 3 etcd in rack r1: put them into three racks",
-      "quorum-over-zones: dev has 3 of 3 etcd in zone a: put them into three zones",
+      "quorum-over-racks: dev has 2 of 3 etcd members in rack r1: put them into three racks",
+      "quorum-over-zones: dev has 3 of 3 etcd members in zone a: put them into three zones",
     ]);
   });
 });

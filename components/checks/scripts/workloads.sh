@@ -133,13 +133,13 @@ look_at_usage() {
     finding ok resources "no node is short of memory, disk or processes"
     return
   fi
-  high=$(awk -v limit="$CHECK_USAGE" '{ if ($3 + 0 >= limit) print $1 " uses " $3 " of its processors"; if ($5 + 0 >= limit) print $1 " uses " $5 " of its memory" }' <<<"$list")
+  high=$(awk -v limit="$CHECK_USAGE" '{ if ($3 + 0 >= limit) print $1 " uses " $3 " of its CPUs"; if ($5 + 0 >= limit) print $1 " uses " $5 " of its memory" }' <<<"$list")
   if [ -n "$high" ]; then
     mapfile -t full <<<"$high"
     finding warn resources "$(listed "${full[@]}")" "kubectl top pods -A --sort-by=memory; or add a worker"
   else
     finding ok resources "$(awk '{ cpu = $3 + 0 > cpu ? $3 + 0 : cpu; memory = $5 + 0 > memory ? $5 + 0 : memory }
-      END { print "the busiest node uses " cpu " % of its processors, the fullest " memory " % of its memory" }' <<<"$list")"
+      END { print "the busiest node uses " cpu " % of its CPUs, the fullest " memory " % of its memory" }' <<<"$list")"
   fi
 }
 

@@ -19,7 +19,7 @@ describe("phase `ready` of a load balancer", () => {
     utimesSync(host.at(STATE), time, time);
     const { stderr } = await host.run({
       phase: "boot_time() { echo $((EPOCHSECONDS - 60)); }; phase_ready",
-      shell: ["loadbalancer/scripts/reboot.sh"],
+      shell: ["loadbalancer/scripts/loadbalancer.sh", "loadbalancer/scripts/reboot.sh"],
       variables: { LB_LIVE: "api-live" },
     });
     return stderr;

@@ -145,7 +145,7 @@ describe("load balancer, rendered", () => {
   });
 
   it("refuses a pair without masters", () => {
-    assert.throws(() => haproxyConfig({ masters: [], dnsName, vip }), /at least one master/);
+    assert.throws(() => haproxyConfig({ masters: [], dnsName, vip }), /at least one control plane node/);
   });
 });
 

@@ -40,6 +40,7 @@ const CASES = parse(readFileSync(join(__dirname, "cases.yaml"), "utf8")) as Reco
 const FILES = Object.entries(alertRules([{ job: "velero" }, { job: "log-collector" }], true)).map(
   ([file, text]) => ({
     file,
+    text,
     alerts: (parse(text) as RuleFile).groups.flatMap(({ rules }) => rules),
   }),
 );
@@ -81,11 +82,12 @@ describe("alerts", () => {
     if (folder) rmSync(folder, { recursive: true, force: true });
   });
 
-  for (const { file, alerts } of FILES) {
+  for (const { file, text, alerts } of FILES) {
     it(`${file}: each alert fires or stays silent as in cases.yaml, with these texts`, () => {
       const tests = alerts.flatMap(({ alert }) => promtoolTests(alert));
       const path = join(folder, file);
-      writeFileSync(path, stringify({ rule_files: [join(RULES, file)], evaluation_interval: "15s", tests }));
+      writeFileSync(`${path}.rules`, text);
+      writeFileSync(path, stringify({ rule_files: [`${path}.rules`], evaluation_interval: "15s", tests }));
       const { status, stdout, stderr } = spawnSync(promtool, ["test", "rules", path], { encoding: "utf8" });
       equal(status, 0, stdout + stderr);
     });

@@ -40,13 +40,13 @@ export const CLUSTER_CASES: Cases = {
     also: [
       [cluster({ etcd: hosts(2) }), /^has 2 etcd members: make it 3$/],
       [cluster({ profile: "medium", etcd: hosts(4) }), /^has 4 etcd members: make it 3 to 5, and odd$/],
-      [cluster({ replacingHosts: true, masters: hosts(5) }), /^has 5 masters/],
+      [cluster({ replacingHosts: true, masters: hosts(5) }), /^has 5 control plane nodes/],
       [cluster({ masters: hosts(1) }), /^has 1 control plane nodes: make it 3$/],
     ],
   },
   "quorum-over-racks": {
     breaks: [cluster({ etcd: hosts(3, "rack-1") })],
-    says: /^has 3 of 3 etcd in rack rack-1: put them into three racks$/,
+    says: /^has 3 of 3 etcd members in rack rack-1: put them into three racks$/,
     keeps: [cluster(), cluster({ masters: [{ name: "a" }, { name: "b" }, { name: "c" }] })],
     also: [[cluster({ masters: hosts(3, "rack-1") }), /^has 3 of 3 control plane nodes in rack rack-1/]],
   },
@@ -62,13 +62,13 @@ export const CLUSTER_CASES: Cases = {
     also: [
       [
         cluster({ etcd: inZones("a", "a", "a"), zones: ["a", "b"] }),
-        /^has 3 of 3 etcd in zone a: put them into three zones$/,
+        /^has 3 of 3 etcd members in zone a: put them into three zones$/,
       ],
     ],
   },
   "enough-hosts": {
     breaks: [cluster({ loadBalancers: 1 })],
-    says: /^has 1 load balancers: make it 2$/,
+    says: /^has 1 load balancers: make it 2 to 3$/,
     keeps: [cluster(), cluster({ loadBalancers: 0, loadBalancerMode: "external" })],
     also: [[cluster({ workers: 2 }), /^has 2 workers: make it 3 to 10$/]],
   },
