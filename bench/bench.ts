@@ -52,9 +52,13 @@ program
   .action(async ({ runs, save }: { runs: number; save?: boolean }) => {
     const text = await printMeasurement(async (progress) => {
       const done: CompactRun[] = [];
-      while (done.length < runs) done.push(await measureCompact(lab, progress));
+      try {
+        while (done.length < runs) done.push(await measureCompact(lab, progress));
+      } finally {
+        await clear(lab);
+      }
       return compactReport(done);
-    }).finally(() => clear(lab));
+    });
     if (save) saveFigures("compact", text);
   });
 

@@ -2,7 +2,7 @@ import { deepEqual, equal, match, ok } from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { parse, stringify } from "yaml";
 import { alertRules } from "../../../components/monitoring/prometheus";
 import { labTool } from "../support/tools";
@@ -31,7 +31,6 @@ interface RuleFile {
   groups: { rules: Rule[] }[];
 }
 
-const RULES = resolve(__dirname, "../../../components/monitoring/rules");
 const CASES = parse(readFileSync(join(__dirname, "cases.yaml"), "utf8")) as Record<
   string,
   { fires: Firing; also?: Firing; below?: Case; silent?: Case }
