@@ -6,7 +6,7 @@ set -euo pipefail
 #
 #   nodes=A,B      nodes that need the network; it passes over those whose kubelet does not report, which the checks at the end name
 #   network=NS/N   namespace and name of the network's DaemonSet; empty for the operator's own network, of which only Ready nodes tell
-#   version=X.Y.Z  version of the network: a pod of another one does not count; empty if any does
+#   version=X.Y.Z  version of the network: a pod of an older one does not count; empty if any does
 #   apps=A,B       labels k8s-app of the network's pods, each before those that need it
 #   endpoint=H:P   address of the API
 #   stall=N        seconds without progress after which it fails; an image that is being pulled is progress
@@ -16,7 +16,7 @@ set -euo pipefail
 # Reads the lists of nodes, pods and events, and prints lines "KIND TEXT":
 #
 #   waits NODE            this node has no network yet
-#   old NODE VERSION      this node runs another version of the network
+#   old NODE VERSION      this node runs an older version of the network
 #   reached STATE         a state of a pod; one that was not seen before is progress, those of a crash loop repeat
 #   pulls POD             the kubelet is pulling an image for this pod
 #   suspect NS|POD|NODE|CONTAINER|WORDS   a pod that is not ready, the first of its containers that is not, and what Kubernetes says of it
@@ -24,16 +24,17 @@ set -euo pipefail
 readonly NETWORK_STATE='
 def condition: first(.status.conditions[]? | select(.type == "Ready").status) // "Unknown";
 def containers: (.status.initContainerStatuses // []) + (.status.containerStatuses // []);
-def other: [.spec.containers[0].image | capture(":v(?<tag>[0-9.]+)$").tag | select($version != "" and . != $version)][0];
+def numbers: split(".") | map(tonumber);
+def older: [.spec.containers[0].image | capture(":v(?<tag>[0-9]+(\\.[0-9]+)*)$").tag | select($version != "" and numbers < ($version | numbers))][0];
 def app: .metadata.labels["k8s-app"] // .metadata.ownerReferences[0].name // .metadata.name;
 .[0].items as $all | .[1].items as $pods | ((.[2].items // []) | sort_by(.lastTimestamp // .eventTime) | group_by(.involvedObject.uid) | map({key: (.[0].involvedObject.uid // ""), value: .}) | from_entries) as $events
 | ($all | map(select(condition == "Unknown").metadata.name)) as $dead
-| ($pods | map(select(app == $set and (other | not)) | select(condition == "True"
+| ($pods | map(select(app == $set and (older | not)) | select(condition == "True"
     # With BGP, calico-node is not ready while another node is dead.
     or ($dead != [] and any(.status.containerStatuses[]?; .state.running))).spec.nodeName)) as $served
 | ($all | map(select(.metadata.name | IN($nodes | split(",")[])) | select(condition == "False" or (condition == "True" and $set != "" and (.metadata.name | IN($served[]) | not))).metadata.name)) as $waiting
 | ($waiting[] | "waits \(.)"),
-  ($pods[] | select(app == $set and other) | "old \(.spec.nodeName) \(other)"),
+  ($pods[] | select(app == $set and older) | "old \(.spec.nodeName) \(older)"),
   ($pods | sort_by(app as $app | $apps | split(",") | index($app))[]
     | "reached \(app) \(.spec.nodeName) \(condition) \(containers | map(.state | keys[0]))",
       (select(condition != "True" and (.spec.nodeName | IN($dead[]) | not) and (app != $set or (.spec.nodeName | . == null or IN($waiting[]))))

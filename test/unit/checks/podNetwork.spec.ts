@@ -89,6 +89,14 @@ describe("the wait for the pod network, with a real API server", () => {
     assert.match(await failure("version=3.31.8"), /on w1: pod tigera-operator-w2 .*not found/);
   });
 
+  it("accepts a network that the operator has upgraded by hand", async () => {
+    for (const node of ["w1", "w2"]) cluster.add(node);
+    addPod("calico-node", "w1", RUNNING, true, "quay.io/calico/node:v3.31.10");
+    addPod("calico-node", "w2", RUNNING, true, "quay.io/calico/node:v3.32.0");
+    const { status, stderr } = await wait("version=3.31.7");
+    assert.equal(status, 0, stderr);
+  });
+
   it("names a pod that crashes on a Ready node, with the error in its log", async () => {
     for (const node of ["w1", "w2"]) cluster.add(node);
     addPod("calico-node", "w1", RUNNING, true);
