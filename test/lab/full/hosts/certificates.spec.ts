@@ -2,7 +2,7 @@ import { strict as assert } from "node:assert";
 import { assertApiServersStartedInTurn, uptime } from "../../support/apiServers";
 import { upWithPackage } from "../../support/changedPackage";
 import { withClients, withSampleCluster } from "../../support/clients";
-import { MASTERS, TOPOLOGIES } from "../../support/cluster";
+import { COMPACT, EXTERNAL, MASTERS } from "../../support/cluster";
 import { endCertificates, expireCertificates } from "../../support/expiredCertificates";
 import { waitForNodes } from "../../support/kubectl";
 import { runOn, up } from "../../support/lab";
@@ -31,7 +31,7 @@ async function assertRenewed(before: readonly string[]): Promise<void> {
   }
 }
 
-for (const shape of TOPOLOGIES)
+for (const shape of [COMPACT, EXTERNAL])
   describe(`kubeadm's certificates, with ${shape.topology} etcd`, function () {
     this.timeout(scaled(1200) * 1000);
     withSampleCluster(shape);

@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import * as hosts from "../../../../lab/hosts/hosts";
 import { withClients, withClientsDuringFaults, withSampleCluster, WORKER } from "../../support/clients";
-import { TOPOLOGIES } from "../../support/cluster";
+import { EXTERNAL, STACKED } from "../../support/cluster";
 import { assertNoLogins, assertWiped } from "../../support/hostAssertions";
 import { addHost, deleteLines, restoreLines, setLost } from "../../support/hostLines";
 import { nodeNames } from "../../support/kubectl";
@@ -26,62 +26,79 @@ async function assertMasters(...names: string[]): Promise<void> {
   }
 }
 
-for (const shape of TOPOLOGIES)
-  describe(`a control plane node, with ${shape.topology} etcd`, () => {
-    withSampleCluster(shape);
+describe("a control plane node, with stacked etcd", () => {
+  withSampleCluster(STACKED);
 
-    it("is added while none leaves", async () => {
-      await addHost("m4", { ...shape, masters: 4 });
-      await withClients(up, WORKER);
-      await assertMasters("m1", "m2", "m3", "m4");
-    });
-
-    it("is deleted without a replacement", async () => {
-      await deleteLines("m4");
-      await withClients(up, WORKER);
-      await assertMasters("m1", "m2", "m3");
-      await assertWiped("m4");
-    });
-
-    it("is exchanged, although it is the first of the list", async () => {
-      await restoreLines("m4");
-      await deleteLines("m1");
-      await assertNoLogins(["m3", "w1", "w2"], () => withClients(up, WORKER));
-      await assertMasters("m2", "m3", "m4");
-      await assertWiped("m1");
-    });
-
-    it("comes back reinstalled, with its new host key", async () => {
-      await reinstall(["m4"], { ...shape, masters: 4 });
-      await withClientsDuringFaults(up, WORKER);
-      await assertMasters("m2", "m3", "m4");
-      await runOn("m4", "ls /etc/kubernetes/manifests/kube-apiserver.yaml");
-    });
-
-    it("leaves dead, by `lost: true`, although it is the first of the list", async () => {
-      await hosts.kill(lab, "m2");
-      await setLost("m2");
-      await withClientsDuringFaults(up, WORKER);
-      await assertMasters("m3", "m4");
-    });
-
-    it("is exchanged for two that join again, one wiped and one with its old disk", async () => {
-      await restoreLines("m1");
-      await hosts.start(lab, "m2");
-      await setLost("m2", false);
-      await deleteLines("m4");
-      await withClients(up, WORKER);
-      await assertMasters("m1", "m2", "m3");
-      await assertWiped("m4");
-    });
-
-    it("leaves dead, by `lost: true`, while another one takes its place", async () => {
-      await hosts.kill(lab, "m1");
-      await setLost("m1");
-      await restoreLines("m4");
-      // Until the load balancers have left out the dead one.
-      await sleep(10_000);
-      await withClients(up, WORKER);
-      await assertMasters("m2", "m3", "m4");
-    });
+  it("is added while none leaves", async () => {
+    await addHost("m4", { ...STACKED, masters: 4 });
+    await withClients(up, WORKER);
+    await assertMasters("m1", "m2", "m3", "m4");
   });
+
+  it("is deleted without a replacement", async () => {
+    await deleteLines("m4");
+    await withClients(up, WORKER);
+    await assertMasters("m1", "m2", "m3");
+    await assertWiped("m4");
+  });
+
+  it("is exchanged, although it is the first of the list", async () => {
+    await restoreLines("m4");
+    await deleteLines("m1");
+    await assertNoLogins(["m3", "w1", "w2"], () => withClients(up, WORKER));
+    await assertMasters("m2", "m3", "m4");
+    await assertWiped("m1");
+  });
+
+  it("comes back reinstalled, with its new host key", async () => {
+    await reinstall(["m4"], { ...STACKED, masters: 4 });
+    await withClientsDuringFaults(up, WORKER);
+    await assertMasters("m2", "m3", "m4");
+    await runOn("m4", "ls /etc/kubernetes/manifests/kube-apiserver.yaml");
+  });
+
+  it("leaves dead, by `lost: true`, although it is the first of the list", async () => {
+    await hosts.kill(lab, "m2");
+    await setLost("m2");
+    await withClientsDuringFaults(up, WORKER);
+    await assertMasters("m3", "m4");
+  });
+
+  it("is exchanged for two that join again, one wiped and one with its old disk", async () => {
+    await restoreLines("m1");
+    await hosts.start(lab, "m2");
+    await setLost("m2", false);
+    await deleteLines("m4");
+    await withClients(up, WORKER);
+    await assertMasters("m1", "m2", "m3");
+    await assertWiped("m4");
+  });
+
+  it("leaves dead, by `lost: true`, while another one takes its place", async () => {
+    await hosts.kill(lab, "m1");
+    await setLost("m1");
+    await restoreLines("m4");
+    // Until the load balancers have left out the dead one.
+    await sleep(10_000);
+    await withClients(up, WORKER);
+    await assertMasters("m2", "m3", "m4");
+  });
+});
+
+// Without a member of etcd a node joins and leaves by a subset of the same steps, so each direction is shown once.
+describe("a control plane node, with external etcd", () => {
+  withSampleCluster(EXTERNAL);
+
+  it("is added while none leaves", async () => {
+    await addHost("m4", { ...EXTERNAL, masters: 4 });
+    await withClients(up, WORKER);
+    await assertMasters("m1", "m2", "m3", "m4");
+  });
+
+  it("is deleted, although it is the first of the list", async () => {
+    await deleteLines("m1");
+    await withClients(up, WORKER);
+    await assertMasters("m2", "m3", "m4");
+    await assertWiped("m1");
+  });
+});

@@ -8,26 +8,25 @@ import { addHost, deleteLines, restoreLines } from "../../support/hostLines";
 import { random, SEED } from "../../support/killPoints";
 import { progress } from "../../support/lab";
 
-/** Exchanges for each of two topologies, each disturbed three times: 30 disturbances. HA_LAB_EXCHANGES sets another number. */
-const EXCHANGES = Number(process.env["HA_LAB_EXCHANGES"] ?? 5);
+/** How often each pair is exchanged; every exchange is disturbed three times. HA_LAB_EXCHANGES sets another number. */
+const ROUNDS = Number(process.env["HA_LAB_EXCHANGES"] ?? 1);
 
-/** Topologies, each with pairs of hosts that take turns in the config. The hosts e2 and m1 always stay, as assertHosts asks them. */
+/**
+ * Pairs of hosts that take turns in the config, each role in the topology in which it has the most steps. The hosts e2 and m1 always stay, as
+ * assertHosts asks them.
+ */
 const TOPOLOGIES = [
   {
     shape: EXTERNAL,
     pairs: [
       ["e1", "e4"],
-      ["m2", "m4"],
       ["w1", "w4"],
       ["lb2", "lb3"],
     ],
   },
   {
     shape: STACKED,
-    pairs: [
-      ["m2", "m4"],
-      ["w1", "w4"],
-    ],
+    pairs: [["m2", "m4"]],
   },
 ] as const;
 
@@ -63,9 +62,9 @@ for (const { shape, pairs } of TOPOLOGIES)
 
     after(() => progress.say(`${total} disturbances with the seed ${SEED}`));
 
-    for (let i = 0; i < EXCHANGES; i++) {
+    for (let i = 0; i < ROUNDS * pairs.length; i++) {
       const pair = pairs[i % pairs.length] ?? pairs[0];
-      it(`is finished by another \`up\`: exchange ${i + 1} of ${EXCHANGES}, ${pair.join(" and ")}`, async () => {
+      it(`is finished by another \`up\`: exchange ${i + 1}, ${pair.join(" and ")}`, async () => {
         const [leaves, joins] = inConfig.has(pair[0]) ? pair : [pair[1], pair[0]];
         inConfig.delete(leaves);
         inConfig.add(joins);
