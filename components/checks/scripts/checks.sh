@@ -26,6 +26,7 @@ set -euo pipefail
 #   domain=D       DNS domain of the cluster, default cluster.local
 #   deadline=N     seconds for which failing checks are repeated, default 60; only the last findings are reported
 #   pull=N         the same for an image that can't be pulled, default 45
+#   cut=N          the same for pods that run but don't reach each other, default 180
 #   registries=yes images come from registries, so a pull that failed for a passing reason gets the whole deadline
 #   fast=yes       only reads, creates no pods and repeats no check
 #   workloads=yes  also checks the users' workloads: pods and claims of all namespaces, budgets, events, usage, alerts
@@ -40,7 +41,7 @@ phase_check() {
   printf '%s\n' "$findings"
   printf '%s\n' "$findings" >&3
   [ "$status" -ne 0 ] || return 0
-  IFS=$'\t' read -r _ name seen next <<<"$(grep -m 1 "^fail" <<<"$findings")"
+  IFS=$'\t' read -r _ name seen next <<<"$(grep -m 1 "$CHECK_CUT" <<<"$findings" || grep -m 1 "^fail" <<<"$findings")"
   die "the cluster is not healthy, $(grep -c '^fail' <<<"$findings") checks fail; the first: $name: $seen" \
     "see the findings above it" "$next"
 }
@@ -102,6 +103,9 @@ settle() {
     [ "$EPOCHSECONDS" -lt $((started + patience)) ] || return 0
     # The kubelet tries the pull again, but a wrong image name should be reported soon.
     ! pull_is_hopeless "$2" || [ "$EPOCHSECONDS" -lt $((started + ${param[pull]:-45})) ] || return 0
+    # Without a pod network the other groups wait in vain too, for metrics-server for one.
+    ! paths_are_hopeless "$2" || : >"$work/hopeless"
+    [ ! -e "$work/hopeless" ] || return 0
     echo "checks.sh: after $((EPOCHSECONDS - started)) s: $(grep -m 1 '^fail' "$2" | cut -f 2,3)" >&"$progress"
     sleep "$pause"
     [ "$1" = network ] || [ "$pause" -ge 8 ] || pause=$((pause * 3 / 2))

@@ -15,6 +15,8 @@ readonly CHECK_LABEL=ha-kubernetes-checks
 readonly CHECK_DIAL=7
 # Part of agnhost's report on a connection that was answered.
 readonly CHECK_ANSWERED='"responses":['
+# Matches the finding of pods that run but don't reach each other, which is the cause of other failures.
+readonly CHECK_CUT=$'^fail\tpod-network\t.*can.t reach'
 dial_limit=2
 
 # check_network: whether the check pods run and reach each other, a Service and the DNS, network policies hold, and the API server reaches the
@@ -48,6 +50,7 @@ check_network() {
     return
   fi
   first=${peers[0]%%=*}
+  peers_since=${peers_since:-$EPOCHSECONDS}
   # agnhost gives up after 5 s and reports why. Before the last try it is faster not to wait for that report.
   [ "$EPOCHSECONDS" -lt $((started + patience - 10)) ] || dial_limit=$CHECK_DIAL
   ask_peers "$service" "$guarded" "${peers[@]}" &
@@ -59,6 +62,12 @@ check_network() {
   [ "$dial_limit" -ge "$CHECK_DIAL" ] || dial_limit=$((dial_limit + 1))
   look_at_kubelets "${peers[@]%%=*}"
   look_at_paths "${#peers[@]}"
+}
+
+# paths_are_hopeless FILE: true if the findings name pods that have run for long without reaching each other. Routes take a minute at most, so
+# the cause is a firewall or a fault of the pod network, which further tries won't repair.
+paths_are_hopeless() {
+  [ -n "${peers_since:-}" ] && [ "$EPOCHSECONDS" -ge $((peers_since + ${param[cut]:-180})) ] && grep -q "$CHECK_CUT" "$1"
 }
 
 # ask_peers SERVICE GUARDED NODE=ADDRESS...: lets each peer connect to all others, to the Service, to two DNS names and, if the policy allows it,
@@ -214,7 +223,7 @@ look_at_paths() {
     esac
   done
   judge pod-network $(($1 * ($1 - 1))) "pairs of $1 nodes reach each other with 2000 bytes" \
-    "on both nodes: ip route; kubectl get pods -A -o wide"
+    "open the ports of docs/hosts.md between these nodes; look at the logs of calico-node or kube-router there; on both: ip route"
   judge service "$1" "nodes reach a Service by its cluster address" "on that node: kubectl -n kube-system logs -l k8s-app=kube-proxy"
   judge dns $(($1 * 2)) "names were answered on $1 nodes" "kubectl -n kube-system logs -l k8s-app=kube-dns"
   if [ "$1" -lt 2 ]; then

@@ -20,6 +20,13 @@ describe("checks.sh, of the network", () => {
     assert.equal(noted("asked"), "m2 10.244.2.2\n");
     assert.match(stderr, /^checks\.sh: after \d+ s: pod-network\tm2 can't reach w1: .*\n$/);
   });
+  it("gives up on nodes that stay cut off before the deadline, and ends the other checks too", () => {
+    const change = { refused: ["m2 10.244.2.2"], refusedLater: ["m2 10.244.2.2"] };
+    const { findings, stderr } = run(change, "deadline=40", "cut=0", "nodes=missing");
+    const failed = findings.filter(({ verdict }) => verdict === "fail").map(({ check }) => check);
+    assert.deepEqual(failed, ["nodes", "pod-network"]);
+    assert.doesNotMatch(stderr, /pod-network|after [23]\d s/);
+  });
   it("starts no further `kubectl proxy` after all connections have worked", () => {
     run({ exec: "" }, "deadline=4");
     assert.equal(noted("proxied").match(/\n/g)?.length, 1);
