@@ -4,25 +4,25 @@ import { COMPACT, withNewHosts } from "../../support/cluster";
 import { failingUp, runOn, up } from "../../support/lab";
 import { eventually } from "../../support/timeouts";
 
-/** A service that holds the port of kube-router's BGP server. */
-const SQUATTER = "systemd-run --unit squatter socat TCP-LISTEN:179,fork,reuseaddr /dev/null";
+const CTR = "ctr -n k8s.io images";
 
 describe("a pod network that does not start on one node", () => {
   withNewHosts(COMPACT);
 
   it("is named by `up` with the words of its pod, and no service is blamed", async () => {
-    // Only after the checks of the host, which would refuse it.
-    const squat = () => runOn("m2", `test -e /var/log/ha-kubernetes/apply.log && ${SQUATTER}`);
-    const [errors] = await Promise.all([failingUp(), eventually(300, squat)]);
+    // As if the registry were out of reach: m2 has the network's image under another name only.
+    const hide = `image=$(${CTR} list -q | grep /kube-router:) && ${CTR} tag $image hidden-$image && ${CTR} remove $image`;
+    const staged = () => runOn("m2", `test -e /var/log/ha-kubernetes/apply.log && ${hide}`);
+    const [errors] = await Promise.all([failingUp(), eventually(300, staged)]);
     assert.match(
       errors,
-      /the pod network \(kube-router\) .* on m2: pod kube-router-\S+ .*address already in use/,
+      /the pod network \(kube-router\) .* on m2: pod kube-router-\S+ .*(ImagePull|ErrImage)/,
     );
     assert.doesNotMatch(errors, /metrics-server/);
   });
 
   it("comes up with the next `up` after the repair", async () => {
-    await runOn("m2", "systemctl stop squatter");
+    await runOn("m2", `image=$(${CTR} list -q | grep ^hidden-) && ${CTR} tag $image \${image#hidden-}`);
     assertChecksPassed(await up());
   });
 });

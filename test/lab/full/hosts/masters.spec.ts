@@ -7,7 +7,7 @@ import { addHost, deleteLines, restoreLines, setLost } from "../../support/hostL
 import { nodeNames } from "../../support/kubectl";
 import { lab, runOn, up } from "../../support/lab";
 import { reinstall } from "../../support/reinstall";
-import { eventually, sleep } from "../../support/timeouts";
+import { eventually } from "../../support/timeouts";
 
 /** Prints the API servers that the running HAProxy knows. */
 const BACKENDS =
@@ -26,24 +26,12 @@ async function assertMasters(...names: string[]): Promise<void> {
   }
 }
 
+// The core tests replace a dead one in a single `up`.
 describe("a control plane node, with stacked etcd", () => {
   withSampleCluster(STACKED);
 
-  it("is added while none leaves", async () => {
-    await addHost("m4", { ...STACKED, masters: 4 });
-    await withClients(up, WORKER);
-    await assertMasters("m1", "m2", "m3", "m4");
-  });
-
-  it("is deleted without a replacement", async () => {
-    await deleteLines("m4");
-    await withClients(up, WORKER);
-    await assertMasters("m1", "m2", "m3");
-    await assertWiped("m4");
-  });
-
   it("is exchanged, although it is the first of the list", async () => {
-    await restoreLines("m4");
+    await addHost("m4", { ...STACKED, masters: 4 });
     await deleteLines("m1");
     await assertNoLogins(["m3", "w1", "w2"], () => withClients(up, WORKER));
     await assertMasters("m2", "m3", "m4");
@@ -73,19 +61,9 @@ describe("a control plane node, with stacked etcd", () => {
     await assertMasters("m1", "m2", "m3");
     await assertWiped("m4");
   });
-
-  it("leaves dead, by `lost: true`, while another one takes its place", async () => {
-    await hosts.kill(lab, "m1");
-    await setLost("m1");
-    await restoreLines("m4");
-    // Until the load balancers have left out the dead one.
-    await sleep(10_000);
-    await withClients(up, WORKER);
-    await assertMasters("m2", "m3", "m4");
-  });
 });
 
-// Without a member of etcd a node joins and leaves by a subset of the same steps, so each direction is shown once.
+// Without a member of etcd a node joins and leaves by a subset of the same steps, so each is shown once, and without the other.
 describe("a control plane node, with external etcd", () => {
   withSampleCluster(EXTERNAL);
 
