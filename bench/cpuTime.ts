@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from "n
 import { cpus } from "node:os";
 import { join } from "node:path";
 import type { Lab } from "../lab/lab";
+import { readTicks } from "../lab/probes/idle";
 import type { CpuTime } from "./figures";
 
 /** Controller of cgroup v1 that counts the processor time of all processes that were started in a group. */
@@ -59,13 +60,10 @@ export class CpuMeter {
 
   private used(): Used {
     const nanoseconds = (group: string) => Number(readFileSync(join(group, "cpuacct.usage"), "utf8")) / 1e9;
-    const [, ...ticks] = readFileSync("/proc/stat", "utf8").split("\n")[0]?.split(/\s+/) ?? [];
-    const [user = 0, nice = 0, system = 0, , , irq = 0, softirq = 0] = ticks.map(Number);
     return {
       hosts: nanoseconds(join(this.groups, "lab", this.lab.id)),
       machine: nanoseconds(this.group),
-      // /proc/stat counts in ticks of 1/100 s (USER_HZ, see proc(5)).
-      all: (user + nice + system + irq + softirq) / 100,
+      all: readTicks().used / 100,
     };
   }
 }
