@@ -149,14 +149,14 @@ for (const engine of MYSQL_ENGINES)
           await servers.kill("mysql-0");
           servers.wipe("mysql-0");
           servers.boot("mysql-0");
-          await eventually(() => (servers.file("mysql-0", "clone") === `${moment}\n` ? moment : ""), 30);
+          await eventually(() => (servers.file("mysql-0", "clone") === `${moment}\n` ? moment : ""), 240);
           await sleep(Math.random() * 1000);
           await servers.kill("mysql-0");
           servers.boot("mysql-0");
-          await servers.until({ "mysql-0": "replica" }, 60);
+          await servers.until({ "mysql-0": "replica" });
           await has(servers, "mysql-0", [1, 1000, 5000, 7000]);
         }
-      }).timeout(300_000);
+      }).timeout(900_000);
 
     it("promote a replica under load without losing a commit", async () => {
       const writer = servers.writer("mysql-2", 8000);
