@@ -31,6 +31,12 @@ program
       "calico",
     ]),
   )
+  .addOption(
+    new Option(
+      "--source <source>",
+      "upstream: hosts download and pull from a stand-in for the internet",
+    ).choices(["bundle", "upstream"]),
+  )
   .option("--ssh-network", "reach the hosts by ssh over a second network only")
   .option("--images <dir>", "directory of image archives (*.tar, as docker save writes them)", typedPath)
   .option("--charts <dir>", "directory of chart files under upstream's names", typedPath)

@@ -5,6 +5,7 @@ import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { inLabNetwork, STACK, type Lab } from "./lab";
 import { checkpointFile } from "./checkpoint";
+import { checksumsPatch } from "./checksums";
 import { EventPipe } from "./eventPipe";
 import { run } from "./run";
 
@@ -18,6 +19,7 @@ export class Engine {
 
   /** Environment variables that point the engine to the lab's folder. */
   get env(): NodeJS.ProcessEnv {
+    const patch = checksumsPatch(this.lab);
     return {
       ...process.env,
       PATH: `${this.bin}:${process.env.PATH ?? ""}`,
@@ -34,6 +36,9 @@ export class Engine {
       PULUMI_DIY_BACKEND_GZIP: "true",
       // The plugins are installed before: the network namespace has no way to the internet.
       PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: "true",
+      ...(existsSync(patch) && {
+        NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ""} --require ${JSON.stringify(patch)}`,
+      }),
     };
   }
 

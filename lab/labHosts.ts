@@ -29,6 +29,8 @@ export interface Shape {
   readonly kubernetes?: string | undefined;
   /** Pod network; kube-router by default, whose image the lab can build. */
   readonly cni?: Cni;
+  /** Where hosts get binaries and images: the lab's bundle by default, or a server that stands in for upstream. */
+  readonly source?: "bundle" | "upstream";
   /** Absolute path of a directory with image archives that the lab adds to its own. */
   readonly images?: string;
   /** Absolute path of a directory with chart files under upstream's names. */

@@ -51,11 +51,13 @@ export async function writeStackConfig(lab: Lab, shape: Shape, bundle: string, f
       shape.cni === "calico"
         ? { cni: "calico" }
         : { cni: "kube-router", encapsulation: "None", proxyMode: "iptables" },
-    artifacts: {
-      source: "bundle",
-      baseUrl: `http://${BUNDLE_SERVER.address}:${BUNDLE_SERVER.port}`,
-      manifestSha256: createHash("sha256").update(manifest).digest("hex"),
-    },
+    ...(shape.source !== "upstream" && {
+      artifacts: {
+        source: "bundle",
+        baseUrl: `http://${BUNDLE_SERVER.address}:${BUNDLE_SERVER.port}`,
+        manifestSha256: createHash("sha256").update(manifest).digest("hex"),
+      },
+    }),
     ...services(shape),
     // All hosts share the machine's disk, so syncs take longer than etcd wants.
     etcd: { fsyncP99Ms: 10_000 },

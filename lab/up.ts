@@ -2,6 +2,7 @@ import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { serveBundle } from "./bundleServer";
 import { storedResources } from "./checkpoint";
+import { patchChecksums } from "./checksums";
 import { Engine } from "./engine";
 import { EventFollower } from "./events";
 import { ensureBase, up as bootHosts } from "./hosts/hosts";
@@ -13,6 +14,7 @@ import { serveObjectStore } from "./objectStore";
 import { bundleWith, checkOwnFiles, takeCharts } from "./ownFiles";
 import { Progress } from "../ha/shared/progress";
 import { COMPACT_SHAPE, coreOf, DEFAULT_SHAPE, hostsOf, weightOf, type Shape } from "./labHosts";
+import { leadToUpstream, serveUpstream } from "./site/upstream";
 import { SSH_KEY, STORE_KEYS, writeKnownHosts, writeStackConfig } from "./stackConfig";
 import { fetchSources, getTools, installPackages, type Tools } from "./tools";
 import { traceTable } from "./trace";
@@ -85,7 +87,7 @@ export async function prepare(lab: Lab, wanted: Partial<Shape>, progress: Progre
   if (shape.charts !== undefined) await takeCharts(lab, shape.charts);
   const hosts = hostsOf(shape).map((host) => ({ ...host, weight: weightOf(host) }));
   await progress.stage(`${hosts.length} hosts boot and answer ssh`, () => bootHosts(lab, hosts));
-  await serveBundle(lab, tools.bundle);
+  await serveArtifacts(lab, shape, tools.bundle, progress);
   const engine = new Engine(lab, tools.pulumi);
   await engine.prepare();
   await writeStackConfig(lab, shape, tools.bundle, engine.configFile);
@@ -99,6 +101,13 @@ export async function prepare(lab: Lab, wanted: Partial<Shape>, progress: Progre
   }
   await writeState(lab, { shape, tools });
   return engine;
+}
+
+async function serveArtifacts(lab: Lab, shape: Shape, bundle: string, progress: Progress): Promise<void> {
+  await patchChecksums(lab, shape.source === "upstream" ? bundle : undefined);
+  if (shape.source !== "upstream") return serveBundle(lab, bundle);
+  await progress.stage("a server and a registry under upstream's names", () => serveUpstream(lab, bundle));
+  await Promise.all(hostsOf(shape).map(({ name }) => leadToUpstream(lab, name)));
 }
 
 function writeState(lab: Lab, state: LabState): Promise<void> {

@@ -43,6 +43,7 @@ export function withCluster(shape: Shape): void {
       (standing.topology !== shape.topology ||
         standing.profile !== shape.profile ||
         standing.cni !== shape.cni ||
+        standing.source !== shape.source ||
         standing.kubernetes !== shape.kubernetes ||
         standing.sshNetwork !== shape.sshNetwork ||
         standing.workers > shape.workers)

@@ -5,11 +5,11 @@ import { removeAll, COMPACT_WITH_SERVICES, withNewHosts } from "../../support/cl
 import { assertOneCluster } from "../../support/clusterAssertions";
 import { assertUpChangesNothing, runOn, up } from "../../support/lab";
 
-describe("hosts with Debian 13", () => {
+describe("hosts with Debian 13, which pull all images from upstream's registries", () => {
   before(() => {
     process.env["LAB_SUITE"] = "trixie";
   });
-  withNewHosts(COMPACT_WITH_SERVICES);
+  withNewHosts({ ...COMPACT_WITH_SERVICES, source: "upstream" });
 
   after(async () => {
     delete process.env["LAB_SUITE"];
