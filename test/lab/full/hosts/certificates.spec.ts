@@ -15,10 +15,12 @@ const RENEW_EARLY = {
   to: "earlyRenewalHours: 3 * 365 * 24",
 };
 
+/** Shell for the address of a master's API server. Beside HAProxy it listens there only. */
+const OWN_API = "$(hostname -I | cut -d' ' -f1):6443";
+
 /** The certificates that the masters' API servers serve: serial number and end of each. */
 function served(): Promise<string[]> {
-  const read =
-    "openssl s_client -connect 127.0.0.1:6443 </dev/null 2>/dev/null | openssl x509 -noout -serial -enddate";
+  const read = `openssl s_client -connect ${OWN_API} </dev/null 2>/dev/null | openssl x509 -noout -serial -enddate`;
   return Promise.all(MASTERS.map((master) => runOn(master, read)));
 }
 
@@ -39,7 +41,7 @@ for (const shape of [COMPACT, EXTERNAL])
     it("are renewed by `up` before they end, on one master after the other, and no request fails", async () => {
       for (const master of MASTERS) {
         await endCertificates(master, "10 days");
-        await eventually(120, () => runOn(master, "curl -fsSk https://127.0.0.1:6443/readyz"));
+        await eventually(120, () => runOn(master, `curl -fsSk https://${OWN_API}/readyz`));
       }
       const before = await served();
       const since = await uptime();
