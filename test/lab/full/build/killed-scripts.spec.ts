@@ -11,8 +11,8 @@ import { assertUpChangesNothing, lab, progress, runOn, saveKubeconfig, tryUp, up
 import { etcdctl } from "../../support/etcd";
 
 const KILL_SCRIPT = readFileSync(join(__dirname, "..", "..", "support", "killAtLine.sh"), "utf8");
-/** Kills for each phase on each host, spread over its lines. */
-const KILLS_PER_PHASE = 2;
+/** Kills for each phase on each host. Every kill costs an `up`, and each role has several hosts. */
+const KILLS_PER_PHASE = 1;
 
 /** A phase on a host, with the number of lines that a complete build executes. */
 interface Phase {
