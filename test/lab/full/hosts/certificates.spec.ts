@@ -63,6 +63,9 @@ for (const shape of [COMPACT, EXTERNAL])
       assert(api.failed <= 4 * MASTERS.length, `${api.failed} answers with status 500`);
     });
 
+    // The rest does not depend on the topology, but for the certificates of stacked members.
+    if (shape === EXTERNAL) return;
+
     it("stay as they are in the next `up`", async () => {
       const before = await served();
       await up();
@@ -74,7 +77,7 @@ for (const shape of [COMPACT, EXTERNAL])
       await Promise.all(MASTERS.map(expireCertificates));
       await upWithPackage([RENEW_EARLY]);
       await assertRenewed(before);
-      await waitForNodes();
+      await waitForNodes(MASTERS.length);
       await up();
     });
   });
