@@ -217,6 +217,8 @@ export const COREDNS_PATCH = toYaml({
         topologySpreadConstraints: [
           {
             maxSkew: 1,
+            // While the first node is the only one, it would get both pods without any skew.
+            minDomains: 2,
             topologyKey: "kubernetes.io/hostname",
             whenUnsatisfiable: "DoNotSchedule",
             labelSelector: { matchLabels: { "k8s-app": "kube-dns" } },
