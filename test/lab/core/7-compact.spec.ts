@@ -1,3 +1,4 @@
+import { strict as assert } from "node:assert";
 import * as hosts from "../../../lab/hosts/hosts";
 import { assertChecksPassed } from "../support/checks";
 import { COMPACT, withNewHosts } from "../support/cluster";
@@ -16,6 +17,14 @@ describe("a cluster of three hosts with all roles and stacked etcd", () => {
   it("is built and passes its checks", async () => {
     assertChecksPassed(await up());
     await eventually(60, assertOneCluster);
+  });
+
+  it("runs CoreDNS on two nodes, although the first one was alone for a while", async () => {
+    const pods = ["-n", "kube-system", "get", "pods", "-l", "k8s-app=kube-dns"];
+    await eventually(60, async () => {
+      const nodes = await kubectl(...pods, "-o", "jsonpath={.items[*].spec.nodeName}");
+      assert.equal(new Set(nodes.split(" ")).size, 2, nodes);
+    });
   });
 
   it("replaces its first host, which is dead, in one `up` by `lost: true`", async () => {
