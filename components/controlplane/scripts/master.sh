@@ -12,6 +12,8 @@ own_paths+=(/etc/systemd/system/kubelet-serving-approver.service /usr/local/sbin
 
 phase_stage() {
   node_stage master_preflight
+  # kubeadm wants it on each new control plane node.
+  node_is_built || step "pull" node_pull coredns
   ! certificates_expired || step "expired certificates" certificates_revive
   if [ -z "$ETCD_ENDPOINTS" ]; then
     # kubeadm sets this mode only if it makes the folder itself.

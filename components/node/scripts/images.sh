@@ -27,28 +27,33 @@ wanted() {
   return 1
 }
 
-# node_pull: pulls the images of other versions ahead, so that no program of a running node ends before its next image is here. With the same
-# versions it pulls nothing, as the kubelet keeps images that are in use.
+# node_pull [NAME]: pulls the images of a node's programs ahead, and the one of this name. So no program of a running node ends before its next
+# image is here, and kubeadm, which gives up at the first error, needs no registry. With the same versions it pulls nothing, as the kubelet
+# keeps images that are in use.
 node_pull() {
-  local present image said
+  local present image
   # A containerd that does not answer may be what the node's turn repairs.
   present=$(ctr -n k8s.io images list -q) || return 0
-  for image in $(embedded images | grep -E '/(kube-(apiserver|controller-manager|scheduler|proxy|router)|pause|etcd):'); do
-    ! grep -qxF "$image" <<<"$present" || continue
-    { retry 20 3 pull_ends "$image" && [ -z "$said" ]; } || die "$image can't be pulled: $said" \
-      "there is no such version, the registry, mirror or bundle lacks it, or the disk is full" \
-      "check the version and registries in the config, then pulumi up again"
+  for image in $(embedded images | grep -E "/(kube-(apiserver|controller-manager|scheduler|proxy|router)|pause|etcd${1:+|$1}):"); do
+    grep -qxF "$image" <<<"$present" || pull_image "$image"
   done
 }
 
-# pull_ends IMAGE: pulls an image, and sets `said` to the error, if any. False if another try may help.
-pull_ends() {
-  if said=$(outbound timeout 900 ctr -n k8s.io images pull --local --skip-metadata --hosts-dir /etc/containerd/certs.d "$1" 2>&1 >/dev/null); then
-    said=""
-  else
+# pull_image IMAGE: pulls an image, and tries again as long as that can help.
+pull_image() {
+  local from=$SECONDS said patience cause next
+  until said=$(outbound timeout 900 ctr -n k8s.io images pull --local --skip-metadata --hosts-dir /etc/containerd/certs.d "$1" 2>&1 >/dev/null); do
     said=$(tail -n 1 <<<"${said:-not done after 900 s}" | cut -c1-300)
-    grep -qiE 'not found|unauthorized|denied|x509|no space left' <<<"$said"
-  fi
+    patience=20 cause="this host can't reach the registry, or the bundle lacks the image$(outbound_note)"
+    next="check the version, proxy and registries in the config, then pulumi up again"
+    if [[ $said =~ [:\ ](408|429|50[0234])\ [A-Z]|unexpected\ EOF|reset\ by\ peer ]]; then
+      patience=120 cause="the registry or a proxy is overloaded, or limits this site's requests" next="pulumi up again, later"
+    elif grep -qiE 'not found|unauthorized|denied|forbidden|x509|no space left' <<<"$said"; then
+      patience=0 cause="there is no such version, the registry or mirror lacks it or wants a login, its CA is not in trustedCas, or the disk is full"
+    fi
+    [ $((SECONDS - from)) -lt "$patience" ] || die "$1 can't be pulled: $said" "$cause" "$next"
+    sleep 5
+  done
 }
 
 # node_old_images: lets the kubelet remove the imported images of other versions of Kubernetes when it needs their room.

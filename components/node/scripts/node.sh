@@ -33,7 +33,7 @@ node_stage() {
   fi
   step "registries" node_registries
   step "images" node_images
-  ! node_is_built || step "pull" node_pull
+  step "pull" node_pull
   # After a boot kube-router has no routes to other nodes yet. It writes this file again when it has them, and pods start then.
   [ "$(built_with network.cni)" = none ] ||
     echo 'r! /etc/cni/net.d/10-kuberouter.conflist' | put_file /etc/tmpfiles.d/ha-kubernetes.conf 0644
