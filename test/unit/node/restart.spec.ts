@@ -102,6 +102,16 @@ describe("the turn of a running node", () => {
     );
   });
 
+  for (const status of ["502 Bad Gateway", "429 Too Many Requests"])
+    it(`waits a minute for a registry that answers ${status}, but not for ever`, async () => {
+      const fastClock = "sleep() { SECONDS=$((SECONDS + ${1%.*} + 5)); }";
+      const refusal = `unexpected status from HEAD request to https://registry.example.com/v2/: ${status}\n`;
+      host.write("/var/images", "");
+      host.write("/var/refusals", refusal.repeat(19));
+      assert.match((await change("True", fastClock)).stderr, /can't be pulled: .*overloaded/);
+      assert.equal((await change("True", fastClock)).status, 0);
+    });
+
   it("changes nothing if an image does not exist, and asks only once", async () => {
     host.write("/var/images", "");
     host.write("/var/refusals", "pause:3.10: not found\n");
