@@ -114,7 +114,7 @@ describe("a master that holds etcd", () => {
       phase: `
         node_preflight() { :; }
         node_is_built() { false; }
-        node_stage() { :; }
+        node_stage() { :; }; node_pull() { :; }
         fetch_artifact() { :; }
         host_backup_packages() { :; }
         node_may_go() { :; }
