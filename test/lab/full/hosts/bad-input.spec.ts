@@ -11,7 +11,7 @@ import {
   withSampleCluster,
   WORKER,
 } from "../../support/clients";
-import { TOPOLOGIES } from "../../support/cluster";
+import { STACKED } from "../../support/cluster";
 import { deleteLines, restoreLines, setLost } from "../../support/hostLines";
 import { apply, kubectl, nodeNames, waitFor } from "../../support/kubectl";
 import { failingUp, lab, up } from "../../support/lab";
@@ -52,66 +52,66 @@ async function killWhileDrained(): Promise<void> {
   await hosts.kill(lab, "w3");
 }
 
-for (const shape of TOPOLOGIES)
-  describe(`a change of hosts that can't be carried out, with ${shape.topology} etcd`, () => {
-    withSampleCluster({ ...shape, workers: 4 });
-    after(() => kubectl("delete", "deployment/slow", "pod/shell", "--ignore-not-found", "--wait=false"));
+// Only the dead master's removal depends on the topology, and has more steps with stacked etcd.
+describe("a change of hosts that can't be carried out", () => {
+  withSampleCluster({ ...STACKED, workers: 4 });
+  after(() => kubectl("delete", "deployment/slow", "pod/shell", "--ignore-not-found", "--wait=false"));
 
-    it("names a pod without a controller, and leaves its worker in service", async () => {
-      const spec = { nodeName: "w4", containers: [{ name: "shell", image: CHECK_IMAGE, args: ["pause"] }] };
-      await apply(JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata: { name: "shell" }, spec }));
-      await deleteLines("w4");
-      assert.match(await preview(), /Pods to delete first, .*: default\/shell \(on w4\)/);
-      assert.match(
-        (await withClients(failingUp)).result,
-        /w4 was not removed: nothing would start the pods default\/shell/,
-      );
-      assert.equal(await kubectl("get", "node", "w4", "-o", "jsonpath={.spec.unschedulable}"), "");
-      await kubectl("delete", "pod", "shell");
-    });
-
-    it("refuses a second operator while the first one's `up` goes on", async () => {
-      const second = async () => {
-        await eventually(60, async () => assert((await lockFiles(lab)).length > 0));
-        const engine = await engineOf(lab);
-        const error: unknown = await engine
-          .pulumi(["up", "--yes", "--skip-preview"])
-          .catch((refusal: unknown) => refusal);
-        assert(error instanceof CommandError, "both ran at once");
-        assert.match(error.output, /the stack is currently locked/);
-      };
-      await withClients(() => Promise.all([up(), second()]));
-      assert(!(await nodeNames()).includes("w4"));
-    });
-
-    it("takes out a worker that dies while it is drained, and names the cure", async () => {
-      await restoreLines("w4");
-      await up();
-      await startSlowPod();
-      await deleteLines("w3");
-      const [errors] = await Promise.all([failingUpWithClients(), killWhileDrained()]);
-      assert.match(errors, /w3 left the cluster, but can't be wiped.*lost: true/);
-      assert(!(await nodeNames()).includes("w3"));
-      await restoreLines("w3");
-      await setLost("w3");
-      await up();
-    });
-
-    it("says within a minute that the first master is dead, and how to go on without it", async () => {
-      await hosts.kill(lab, "m1");
-      await deleteLines("w3");
-      await failingUpWithClients(WORKER);
-      assert((await secondsToMessage(/m1 is the oldest master/)) < 60);
-      await setLost("m1");
-      await withClientsDuringFaults(up, WORKER);
-      assert.deepEqual(await nodeNames(), ["m2", "m3", "w1", "w2", "w4"]);
-    });
-
-    it("takes out a dead worker without a replacement, and warns that the sample lacks one", async () => {
-      await hosts.kill(lab, "w4");
-      await setLost("w4");
-      await withClientsDuringFaults(up, WORKER);
-      await secondsToMessage(/samples\.webApp .*runs 3 replicas/);
-      assert.deepEqual(await nodeNames(), ["m2", "m3", "w1", "w2"]);
-    });
+  it("names a pod without a controller, and leaves its worker in service", async () => {
+    const spec = { nodeName: "w4", containers: [{ name: "shell", image: CHECK_IMAGE, args: ["pause"] }] };
+    await apply(JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata: { name: "shell" }, spec }));
+    await deleteLines("w4");
+    assert.match(await preview(), /Pods to delete first, .*: default\/shell \(on w4\)/);
+    assert.match(
+      (await withClients(failingUp)).result,
+      /w4 was not removed: nothing would start the pods default\/shell/,
+    );
+    assert.equal(await kubectl("get", "node", "w4", "-o", "jsonpath={.spec.unschedulable}"), "");
+    await kubectl("delete", "pod", "shell");
   });
+
+  it("refuses a second operator while the first one's `up` goes on", async () => {
+    const second = async () => {
+      await eventually(60, async () => assert((await lockFiles(lab)).length > 0));
+      const engine = await engineOf(lab);
+      const error: unknown = await engine
+        .pulumi(["up", "--yes", "--skip-preview"])
+        .catch((refusal: unknown) => refusal);
+      assert(error instanceof CommandError, "both ran at once");
+      assert.match(error.output, /the stack is currently locked/);
+    };
+    await withClients(() => Promise.all([up(), second()]));
+    assert(!(await nodeNames()).includes("w4"));
+  });
+
+  it("takes out a worker that dies while it is drained, and names the cure", async () => {
+    await restoreLines("w4");
+    await up();
+    await startSlowPod();
+    await deleteLines("w3");
+    const [errors] = await Promise.all([failingUpWithClients(), killWhileDrained()]);
+    assert.match(errors, /w3 left the cluster, but can't be wiped.*lost: true/);
+    assert(!(await nodeNames()).includes("w3"));
+    await restoreLines("w3");
+    await setLost("w3");
+    await up();
+  });
+
+  it("says within a minute that the first master is dead, and how to go on without it", async () => {
+    await hosts.kill(lab, "m1");
+    await deleteLines("w3");
+    await failingUpWithClients(WORKER);
+    assert((await secondsToMessage(/m1 is the oldest control plane node/)) < 60);
+    await setLost("m1");
+    await withClientsDuringFaults(up, WORKER);
+    assert.deepEqual(await nodeNames(), ["m2", "m3", "w1", "w2", "w4"]);
+  });
+
+  it("takes out a dead worker without a replacement, and warns that the sample lacks one", async () => {
+    await hosts.kill(lab, "w4");
+    await setLost("w4");
+    await withClientsDuringFaults(up, WORKER);
+    await secondsToMessage(/samples\.webApp .*runs 3 replicas/);
+    assert.deepEqual(await nodeNames(), ["m2", "m3", "w1", "w2"]);
+  });
+});

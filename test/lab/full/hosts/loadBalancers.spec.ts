@@ -2,7 +2,7 @@ import { strict as assert } from "node:assert";
 import * as hosts from "../../../../lab/hosts/hosts";
 import { WITH_SPARES } from "../../../../lab/labHosts";
 import { failingUpWithClients, withClients, withSampleCluster } from "../../support/clients";
-import { TOPOLOGIES } from "../../support/cluster";
+import { STACKED } from "../../support/cluster";
 import { secondsToMessage } from "../../support/eventLog";
 import { addHost, deleteLines, restoreLines, setLost } from "../../support/hostLines";
 import { lab, runOn, up } from "../../support/lab";
@@ -29,62 +29,61 @@ async function upWithOwners(owners: readonly string[], secondsMore = 0): Promise
 const configOf = (host: string) =>
   runOn(host, "cat /etc/keepalived/keepalived.conf /etc/haproxy/ha-kubernetes.cfg 2>/dev/null; true");
 
-for (const shape of TOPOLOGIES)
-  describe(`a load balancer, with ${shape.topology} etcd`, () => {
-    withSampleCluster(shape);
+describe("a load balancer", () => {
+  withSampleCluster(STACKED);
 
-    it("is replaced by one edit, although it has the VIP", async () => {
-      assert.deepEqual(await vipOwners(), ["lb1"]);
-      await addHost("lb3", WITH_SPARES);
-      await deleteLines("lb1");
-      await upWithOwners(["lb1", "lb2"]);
-      assert.equal(await configOf("lb1"), "");
-    });
-
-    it("leaves dead, by `lost: true`, while another one joins", async () => {
-      await hosts.kill(lab, "lb2");
-      await restoreLines("lb1");
-      await setLost("lb2");
-      // Until the VIP has moved.
-      await sleep(3000);
-      await upWithOwners(["lb3"]);
-      assert.doesNotMatch(await configOf("lb3"), /192\.168\.10\.12\b/);
-      await deleteLines("lb2");
-      await upWithOwners(["lb3"]);
-    });
-
-    it("does not take the VIP when it boots after it was removed", async () => {
-      await hosts.start(lab, "lb2");
-      const observer = new VipObserver();
-      await sleep(20_000);
-      assert.deepEqual(await observer.stop(), ["lb3"]);
-    });
-
-    it("comes back reinstalled, with a new host key, and takes the VIP again", async () => {
-      await reinstall(["lb3"], WITH_SPARES);
-      await upWithOwners(["lb1", "lb3"], RETURN_SECONDS);
-    });
-
-    it("is deleted without a replacement, and added again", async () => {
-      await deleteLines("lb1");
-      await upWithOwners(["lb3"]);
-      assert.equal(await configOf("lb1"), "");
-      await restoreLines("lb1");
-      await upWithOwners(["lb3"]);
-      assert.match(await configOf("lb1"), /192\.168\.10\.13\b/);
-    });
-
-    it("whose lines are deleted although it is dead is named within a minute, and wiped when it returns", async () => {
-      await hosts.kill(lab, "lb1");
-      await deleteLines("lb1");
-      await failingUpWithClients();
-      assert((await secondsToMessage(/lb1 .*put its entry back.*lost: true/)) < 60);
-      assert.deepEqual(await vipOwners(), ["lb3"]);
-      await hosts.start(lab, "lb1");
-      await upWithOwners(["lb3"]);
-      assert.equal(await configOf("lb1"), "");
-      // The next spec can't exchange both load balancers at once.
-      await restoreLines("lb1");
-      await up();
-    });
+  it("is replaced by one edit, although it has the VIP", async () => {
+    assert.deepEqual(await vipOwners(), ["lb1"]);
+    await addHost("lb3", WITH_SPARES);
+    await deleteLines("lb1");
+    await upWithOwners(["lb1", "lb2"]);
+    assert.equal(await configOf("lb1"), "");
   });
+
+  it("leaves dead, by `lost: true`, while another one joins", async () => {
+    await hosts.kill(lab, "lb2");
+    await restoreLines("lb1");
+    await setLost("lb2");
+    // Until the VIP has moved.
+    await sleep(3000);
+    await upWithOwners(["lb3"]);
+    assert.doesNotMatch(await configOf("lb3"), /192\.168\.10\.12\b/);
+    await deleteLines("lb2");
+    await upWithOwners(["lb3"]);
+  });
+
+  it("does not take the VIP when it boots after it was removed", async () => {
+    await hosts.start(lab, "lb2");
+    const observer = new VipObserver();
+    await sleep(20_000);
+    assert.deepEqual(await observer.stop(), ["lb3"]);
+  });
+
+  it("comes back reinstalled, with a new host key, and takes the VIP again", async () => {
+    await reinstall(["lb3"], WITH_SPARES);
+    await upWithOwners(["lb1", "lb3"], RETURN_SECONDS);
+  });
+
+  it("is deleted without a replacement, and added again", async () => {
+    await deleteLines("lb1");
+    await upWithOwners(["lb3"]);
+    assert.equal(await configOf("lb1"), "");
+    await restoreLines("lb1");
+    await upWithOwners(["lb3"]);
+    assert.match(await configOf("lb1"), /192\.168\.10\.13\b/);
+  });
+
+  it("whose lines are deleted although it is dead is named within a minute, and wiped when it returns", async () => {
+    await hosts.kill(lab, "lb1");
+    await deleteLines("lb1");
+    await failingUpWithClients();
+    assert((await secondsToMessage(/lb1 .*put its entry back.*lost: true/)) < 60);
+    assert.deepEqual(await vipOwners(), ["lb3"]);
+    await hosts.start(lab, "lb1");
+    await upWithOwners(["lb3"]);
+    assert.equal(await configOf("lb1"), "");
+    // The next spec can't exchange both load balancers at once.
+    await restoreLines("lb1");
+    await up();
+  });
+});

@@ -12,7 +12,7 @@ import {
   withClientsDuringFaults,
   withSampleCluster,
 } from "../../support/clients";
-import { TOPOLOGIES } from "../../support/cluster";
+import { EXTERNAL } from "../../support/cluster";
 import { apply, kubectl, nodeNames, waitFor } from "../../support/kubectl";
 import { assertNoLogins, assertWiped } from "../../support/hostAssertions";
 import { deleteLines, restoreLines, setLost } from "../../support/hostLines";
@@ -53,7 +53,7 @@ spec:
 const setBudget = (minAvailable: number) =>
   inSample("patch", "pdb", SAMPLE, "-p", JSON.stringify({ spec: { minAvailable } }));
 
-function livingWorker({ topology }: Shape): void {
+function livingWorker(): void {
   let worker = "";
 
   it("stays as it is while a disruption budget keeps its pods, also with --continue-on-error", async () => {
@@ -89,7 +89,7 @@ function livingWorker({ topology }: Shape): void {
 
   it("joins again when its lines return", async () => {
     await restoreLines(worker);
-    const unchanged = ["m2", "m3", "lb1", ...(topology === "external" ? ["e1"] : [])];
+    const unchanged = ["m2", "m3", "lb1", "e1"];
     await assertNoLogins(unchanged, () => withClients(up));
     assert.equal((await nodeNames()).length, 7);
   });
@@ -171,9 +171,9 @@ function deadWorker(shape: Shape): void {
   });
 }
 
-for (const shape of TOPOLOGIES.map((usual) => ({ ...usual, workers: 4 })))
-  describe(`with ${shape.topology} etcd,`, () => {
-    withSampleCluster(shape);
-    describe("a worker whose lines are deleted", () => livingWorker(shape));
-    describe("a dead worker", () => deadWorker(shape));
-  });
+describe("in a cluster with a spare worker,", () => {
+  const shape = { ...EXTERNAL, workers: 4 };
+  withSampleCluster(shape);
+  describe("a worker whose lines are deleted", livingWorker);
+  describe("a dead worker", () => deadWorker(shape));
+});
