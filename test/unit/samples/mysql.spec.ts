@@ -92,7 +92,7 @@ for (const engine of MYSQL_ENGINES)
         servers.wipe("mysql-0");
         servers.boot("mysql-0");
       }
-      await servers.until({ "mysql-0": "replica", "mysql-1": "primary", "mysql-2": "replica" }, 50);
+      await servers.until({ "mysql-0": "replica", "mysql-1": "primary", "mysql-2": "replica" });
       await has(servers, "mysql-0", [5000]);
       assert.throws(() => servers.sql("mysql-0", "INSERT INTO app.numbers VALUES (2)", "app"), /read-only/);
     });

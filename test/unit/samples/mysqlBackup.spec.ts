@@ -24,7 +24,7 @@ for (const engine of MYSQL_ENGINES)
       await Promise.all(MYSQL_SERVERS.map((name) => servers.kill(name)));
       servers.restored("daily-1");
       for (const name of MYSQL_SERVERS) servers.boot(name);
-      await servers.until({ "mysql-0": "primary", "mysql-1": "replica", "mysql-2": "replica" }, 50);
+      await servers.until({ "mysql-0": "primary", "mysql-1": "replica", "mysql-2": "replica" });
       for (const name of MYSQL_SERVERS) {
         assert.equal(servers.sql(name, ROWS), saved);
         assert.equal(servers.sql(name, "CALL app.answer()", "app"), "42");
@@ -52,7 +52,7 @@ for (const engine of MYSQL_ENGINES)
       servers.boot("mysql-0");
       servers.restored("daily-2");
       for (const name of ["mysql-1", "mysql-2"] as const) servers.boot(name);
-      await servers.until({ "mysql-0": "replica", "mysql-1": "primary", "mysql-2": "replica" }, 50);
+      await servers.until({ "mysql-0": "replica", "mysql-1": "primary", "mysql-2": "replica" });
       for (const name of MYSQL_SERVERS) await has(servers, name, writer.acknowledged);
     });
 
@@ -62,10 +62,10 @@ for (const engine of MYSQL_ENGINES)
       await Promise.all(MYSQL_SERVERS.map((name) => servers.kill(name)));
       servers.restored("daily-3");
       for (const name of ["mysql-0", "mysql-1"] as const) servers.boot(name);
-      await servers.until({ "mysql-0": /^waiting: no data here/, "mysql-1": /^waiting: no data here/ }, 50);
+      await servers.until({ "mysql-0": /^waiting: no data here/, "mysql-1": /^waiting: no data here/ });
       assert.throws(() => servers.backUp("mysql-0"), /no server is in service/);
       servers.boot("mysql-2");
-      await servers.until({ "mysql-0": "primary", "mysql-1": "replica", "mysql-2": "replica" }, 50);
+      await servers.until({ "mysql-0": "primary", "mysql-1": "replica", "mysql-2": "replica" });
       for (const name of MYSQL_SERVERS) assert.equal(servers.sql(name, ROWS), saved);
     });
 
@@ -78,7 +78,7 @@ for (const engine of MYSQL_ENGINES)
       servers.restored("");
       servers.boot("mysql-0");
       const waiting = "waiting: restored without a dump; next: restore another backup";
-      await servers.until({ "mysql-0": waiting, "mysql-1": waiting, "mysql-2": waiting }, 50);
+      await servers.until({ "mysql-0": waiting, "mysql-1": waiting, "mysql-2": waiting });
       for (const name of MYSQL_SERVERS) {
         assert.ok(!servers.probe(name, "ready"), name);
         assert.equal(servers.sql(name, "SELECT @@read_only"), "1");
