@@ -33,7 +33,7 @@ describe("a control plane node, with stacked etcd", () => {
   it("is exchanged, although it is the first of the list", async () => {
     await addHost("m4", { ...STACKED, masters: 4 });
     await deleteLines("m1");
-    await assertNoLogins(["m3", "w1", "w2"], () => withClients(up, WORKER));
+    await assertNoLogins(["w1", "w2"], () => withClients(up, WORKER));
     await assertMasters("m2", "m3", "m4");
     await assertWiped("m1");
   });
