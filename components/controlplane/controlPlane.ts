@@ -12,6 +12,7 @@ import { stageSecrets } from "../node/registries";
 import { DRAIN_SCRIPT, NODE_SCRIPTS } from "../node/scripts";
 import type { NamedSecrets } from "../objects/secrets";
 import type { Pki } from "../pki/pki";
+import { guardOf } from "../rolling/lockOfUp";
 import { readyAfter, type StagedGroup } from "../rolling/rollingChange";
 import type { ClusterSpec, HostSpec } from "../spec/types";
 import { ADMISSION, auditPolicy, authenticationConfig, encryptionConfig } from "./apiFiles";
@@ -79,6 +80,7 @@ export class ControlPlane extends HostGroup {
       // etcd takes one learner at a time, and kubeadm waits for its place. That is fast, but a running cluster must not risk two failed joins.
       rollout: { order: cluster.topology === "stacked" && cluster.living ? "one by one" : "first alone" },
       after: args.after,
+      guard: guardOf(args, this),
       formerNames: { stage: "prepare", apply: "kubeadm" },
       stage: () => ({
         parameters: { cluster: pki.clusterId, ...certificates },

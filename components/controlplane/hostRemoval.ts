@@ -7,6 +7,7 @@ import { DIRECT_SCRIPT } from "../host/directScript";
 import { QUORUM_SCRIPT } from "../host/quorumScript";
 import { DRAIN_SCRIPT } from "../node/scripts";
 import { fingerprint } from "../objects/fingerprint";
+import { guardOf } from "../rolling/lockOfUp";
 import { etcdHosts } from "../spec/hosts/etcdHosts";
 import { oldestMaster } from "../spec/hosts/origins";
 import type { ClusterSpec } from "../spec/types";
@@ -53,7 +54,7 @@ export class HostRemoval extends pulumi.ComponentResource {
     );
     const master = new RemoteHost(
       `${name}-master`,
-      { host, privateKey: args.privateKey, script },
+      { host, privateKey: args.privateKey, script, guard: guardOf(args, this) },
       { parent: this },
     );
     const names = (list: readonly { name: string }[]) => list.map((node) => node.name).join(",");

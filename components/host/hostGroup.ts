@@ -1,7 +1,7 @@
 import type { remote as command } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import type { HostSpec } from "../spec/types";
-import { RemoteHost, type PhaseArgs, type Resources } from "./remoteHost";
+import { RemoteHost, type PhaseArgs, type PhaseGuard, type Resources } from "./remoteHost";
 import type { RoleScript } from "./roleScript";
 import { predecessors, type Rollout } from "./rollout";
 
@@ -19,6 +19,8 @@ export interface GroupArgs {
   rollout: Rollout;
   /** Resources that must be ready before any host's phase `apply`; none by default. */
   after?: Resources;
+  /** What phase `apply` waits for besides; nothing by default. */
+  guard?: PhaseGuard | undefined;
   /** Names that the two phases had in stacks of format 1; none by default. */
   formerNames?: { readonly stage: string; readonly apply: string };
   /** Parameters and secrets of a host's phase `stage`. */
@@ -55,6 +57,7 @@ export abstract class HostGroup extends pulumi.ComponentResource {
         {
           host,
           privateKey: args.privateKey,
+          guard: args.guard,
           script: typeof args.script === "function" ? args.script(host) : args.script,
         },
         { parent: this },

@@ -13,6 +13,16 @@ export interface RemoteHostArgs {
   privateKey?: pulumi.Input<string>;
   /** The script of the host's role. */
   script: RoleScript;
+  /** What the phases that change a cluster wait for; nothing by default. */
+  guard?: PhaseGuard | undefined;
+}
+
+/** Keeps others from changing hosts while a phase runs. */
+export interface PhaseGuard {
+  /** Hooks of the phase's resource, which end when it may run. */
+  readonly hooks: pulumi.ResourceHookBinding;
+  /** Called with that resource. */
+  covers(resource: pulumi.Resource): void;
 }
 
 /** Input of one phase on one host. */
@@ -42,6 +52,9 @@ export type Phase = "stage" | "apply" | "network" | "check" | "remove_lost" | "r
 /** Phases that run when the resource of another phase is deleted: `wipe` when the host has left the config, `release` with `pulumi destroy`. */
 const ON_DELETE: Partial<Record<Phase, "wipe" | "release">> = { stage: "wipe", remove: "release" };
 
+/** Phases in which a host joins, changes or leaves. */
+const GUARDED: readonly Phase[] = ["apply", "remove_lost", "remove"];
+
 /** Options that keep a dead host's resources as they are. When its lines leave the config, Pulumi forgets them without a call to the host. */
 const UNTOUCHED: pulumi.CustomResourceOptions = { ignoreChanges: ["*"], retainOnDelete: true };
 
@@ -57,6 +70,7 @@ export class RemoteHost extends pulumi.ComponentResource {
   readonly host: HostSpec;
   private readonly hostName: string;
   private readonly script: RoleScript;
+  private readonly guard: PhaseGuard | undefined;
   private readonly connection: ReturnType<typeof connectionTo>;
   private readonly copy: remote.CopyToRemote;
 
@@ -65,6 +79,7 @@ export class RemoteHost extends pulumi.ComponentResource {
     this.hostName = name;
     this.host = args.host;
     this.script = args.script;
+    this.guard = args.guard;
     this.connection = connectionTo(args.host, args.privateKey);
     const { user, hostKey } = args.host.ssh;
     this.copy = new remote.CopyToRemote(
@@ -91,15 +106,23 @@ export class RemoteHost extends pulumi.ComponentResource {
   phase(phase: Phase, args: PhaseArgs = {}, after: Resources = []) {
     const onDelete = ON_DELETE[phase];
     const dependencies = (others: readonly pulumi.Resource[]) => [this.copy, ...others];
-    return new remote.Command(`${this.hostName}-${phase}`, this.commandArgs({ ...args, phase, onDelete }), {
-      parent: this,
-      dependsOn:
-        after instanceof Promise
-          ? after.then<pulumi.Input<pulumi.Resource>[]>(dependencies)
-          : dependencies(after),
-      ...(args.formerName !== undefined && { aliases: [{ name: `${this.hostName}-${args.formerName}` }] }),
-      ...this.options,
-    });
+    const guard = GUARDED.includes(phase) ? this.guard : undefined;
+    const command = new remote.Command(
+      `${this.hostName}-${phase}`,
+      this.commandArgs({ ...args, phase, onDelete }),
+      {
+        parent: this,
+        dependsOn:
+          after instanceof Promise
+            ? after.then<pulumi.Input<pulumi.Resource>[]>(dependencies)
+            : dependencies(after),
+        ...(args.formerName !== undefined && { aliases: [{ name: `${this.hostName}-${args.formerName}` }] }),
+        ...(guard && { hooks: guard.hooks }),
+        ...this.options,
+      },
+    );
+    guard?.covers(command);
+    return command;
   }
 
   /**

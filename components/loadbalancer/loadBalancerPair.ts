@@ -15,6 +15,7 @@ import {
 import { DIRECT_SCRIPT } from "../host/directScript";
 import { proxySecrets, type GivenSecrets } from "../host/egress";
 import type { ScrapeTarget } from "../spec/scrapeTarget";
+import { guardOf } from "../rolling/lockOfUp";
 import type { ClusterSpec, HostSpec, Role } from "../spec/types";
 import { haproxyConfig, LB_PATHS, STATS_PORT } from "./haproxy";
 import { checksBeforeVip, keepalivedConfig, KEEPALIVED_PATHS, VRRP_RULES, vrrpPriority } from "./keepalived";
@@ -102,6 +103,7 @@ export class LoadBalancerPair extends HostGroup {
       script: scriptsOf(`${name}-script`, args.cluster, this),
       rollout: { order: "one by one" },
       ...(args.changeAfter && { after: args.changeAfter }),
+      guard: guardOf(args, this),
       formerNames: { stage: "prepare", apply: "install" },
       stage: phase,
       apply: phase,

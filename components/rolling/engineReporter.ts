@@ -20,7 +20,8 @@ export class EngineReporter implements Reporter {
   }
 }
 
-function engineRuns(): Promise<boolean> {
+/** False when the engine has ended, or was killed. */
+export function engineRuns(): Promise<boolean> {
   const monitor = pulumi.runtime.getMonitor();
   return new Promise((resolve) => {
     try {

@@ -90,16 +90,22 @@ export class Lock {
     this.holder = `${command} on ${hostname()}, since ${new Date().toISOString()}`;
   }
 
-  /** Waits for the lock, and holds it during `work`. @param command what the operator has typed, for others who wait */
+  /** Waits for the lock. @param command what the operator has typed, for others who wait */
+  static async take(hosts: Places, command: string, progress: Reporter): Promise<Lock> {
+    const lock = new Lock(hosts, command);
+    await lock.takeShares(progress);
+    return lock;
+  }
+
+  /** Waits for the lock, and holds it during `work`. */
   static async during<T>(
     hosts: Places,
     command: string,
     progress: Reporter,
     work: (lock: Lock) => Promise<T>,
   ): Promise<T> {
-    const lock = new Lock(hosts, command);
+    const lock = await Lock.take(hosts, command, progress);
     try {
-      await lock.take(progress);
       return await work(lock);
     } finally {
       await lock.release();
@@ -121,7 +127,7 @@ export class Lock {
     ]);
   }
 
-  private async take(progress: Reporter): Promise<void> {
+  private async takeShares(progress: Reporter): Promise<void> {
     const end = Date.now() + PATIENCE * 1000;
     for (let shown = ""; ;) {
       const results = await Promise.allSettled(this.shares.map((share) => share.take(this.holder)));
@@ -146,7 +152,7 @@ export class Lock {
     }
   }
 
-  private release(): Promise<unknown> {
+  release(): Promise<unknown> {
     return Promise.all(this.shares.map((share) => share.release()));
   }
 }

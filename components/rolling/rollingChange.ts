@@ -2,7 +2,6 @@ import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import { connectionTo, plainKey } from "../host/connection";
-import { hasEngine } from "../host/hasEngine";
 import { fingerprint } from "../objects/fingerprint";
 import { oldestMaster } from "../spec/hosts/origins";
 import { allHosts } from "../spec/hosts/roles";
@@ -11,7 +10,8 @@ import { EngineReporter } from "./engineReporter";
 import { readFacts } from "./facts";
 import { GATE_SECONDS } from "./gate";
 import { Hosts } from "./hosts";
-import { Lock } from "./lock";
+import type { Lock } from "./lock";
+import { hooksOf, LockOfUp } from "./lockOfUp";
 import { rollOut } from "./steps";
 import { survey } from "./survey";
 
@@ -60,7 +60,12 @@ export class RollingChange extends pulumi.ComponentResource {
     const { groups, privateKey, after = [] } = args;
     const edits = pulumi.all(groups.map((group) => this.editOf(name, group)));
     const hookName = [name, ...groups.map(({ role }) => role)].join("-");
-    return new remote.Command(
+    const lock = LockOfUp.of({ ...args, onlyEtcd: onlyEtcd(groups) }, this);
+    const steps = async (call: pulumi.ResourceHookArgs): Promise<void> => {
+      const roles = await changedRoles(groups, call);
+      if (roles.length > 0) await lock?.during((held) => this.run(args, roles, held));
+    };
+    const command = new remote.Command(
       `${name}-steps`,
       {
         connection: connectionTo(host, privateKey),
@@ -71,9 +76,11 @@ export class RollingChange extends pulumi.ComponentResource {
       {
         parent: this,
         dependsOn: [...groups.flatMap(({ applied }) => applied), ...after],
-        ...(hasEngine() && { hooks: hooksOf(hookName, (call) => this.run(args, call)) }),
+        ...(lock && { hooks: hooksOf(hookName, steps) }),
       },
     );
+    lock?.covers(command);
+    return command;
   }
 
   /** "ROLE=ID". The id is new for each edit, and saved before the steps run: they must also run when the operator takes a failed edit back. */
@@ -89,22 +96,20 @@ export class RollingChange extends pulumi.ComponentResource {
 
   private async run(
     { cluster, privateKey, groups }: RollingChangeArgs,
-    call: pulumi.ResourceHookArgs,
+    roles: readonly StagedGroup["role"][],
+    lock: Lock,
   ): Promise<void> {
-    const roles = await changedRoles(groups, call);
-    if (roles.length === 0) return;
     const key = plainKey(privateKey);
-    const onlyEtcd = groups.every(({ role }) => role === "etcd");
     const hosts = new Hosts({
       topology: cluster.topology,
-      hosts: onlyEtcd ? cluster.hosts.etcd : allHosts(cluster),
+      hosts: onlyEtcd(groups) ? cluster.hosts.etcd : allHosts(cluster),
       sshPrivateKey: await key,
     });
     const progress = new EngineReporter(this);
     const warn = (line: string): void => void pulumi.log.warn(line, this);
     const asked = hosts.all.filter(({ host }) => roles.some((role) => role === host.role));
     const run = { cluster, hosts, progress, warn, command: "pulumi up", gateSeconds: GATE_SECONDS };
-    await Lock.during(hosts, run.command, progress, async (lock) => {
+    try {
       const surveys = await progress.stage("where the hosts stand", () => survey(asked, hosts));
       await rollOut({
         ...run,
@@ -113,7 +118,9 @@ export class RollingChange extends pulumi.ComponentResource {
         drainSeconds: cluster.upgrade?.drainSeconds,
         readFacts: (what) => readFacts(cluster, key, what),
       });
-    }).finally(() => hosts.close());
+    } finally {
+      hosts.close();
+    }
   }
 }
 
@@ -135,9 +142,8 @@ export function readyAfter(
   ];
 }
 
-function hooksOf(name: string, run: pulumi.ResourceHookFunction): pulumi.ResourceHookBinding {
-  const hook = new pulumi.ResourceHook(name, run);
-  return { beforeCreate: [hook], beforeUpdate: [hook] };
+function onlyEtcd(groups: readonly StagedGroup[]): boolean {
+  return groups.every(({ role }) => role === "etcd");
 }
 
 /** The roles whose id has changed. The first time it is all of them, unless the hosts are all new. */

@@ -9,6 +9,7 @@ import { nodeLabels } from "../node/labels";
 import { stageSecrets } from "../node/registries";
 import { NODE_SCRIPTS } from "../node/scripts";
 import type { Pki } from "../pki/pki";
+import { guardOf } from "../rolling/lockOfUp";
 import { readyAfter, type StagedGroup } from "../rolling/rollingChange";
 import { PROFILES } from "../spec/profiles";
 import type { ClusterSpec } from "../spec/types";
@@ -71,6 +72,7 @@ export class Workers extends HostGroup {
       // too, but then each added or removed worker would change other workers in the state.
       rollout: { order: "together" },
       after: args.joinAfter,
+      guard: guardOf(args, this),
       formerNames: { stage: "prepare", apply: "join" },
       stage: () => ({ parameters: { cluster: pki.clusterId }, secrets: stageSecrets(cluster, args.secrets) }),
       apply: (host) => ({

@@ -42,12 +42,12 @@ async function handOvers(): Promise<number> {
 }
 
 /** Hosts that an exchange of a member does not concern. */
-const OTHERS = ["e2", "e3", "w1", "w2"];
+const OTHERS = ["w1", "w2"];
 
 describe("a host of external etcd", () => {
   withSampleCluster(EXTERNAL);
 
-  it("is exchanged without a login to the members that stay, or to workers", async () => {
+  it("is exchanged without a login to workers", async () => {
     await letE1Lead();
     await addHost("e4", { ...EXTERNAL, etcd: 4 });
     await deleteLines("e1");

@@ -2,6 +2,7 @@ import { strict as assert } from "node:assert";
 import * as hosts from "../../../../lab/hosts/hosts";
 import { withClients, withClientsDuringFaults, withSampleCluster, WORKER } from "../../support/clients";
 import { EXTERNAL, STACKED } from "../../support/cluster";
+import { upBehindLock } from "../../support/heldLock";
 import { assertNoLogins, assertWiped } from "../../support/hostAssertions";
 import { addHost, deleteLines, restoreLines, setLost } from "../../support/hostLines";
 import { nodeNames } from "../../support/kubectl";
@@ -30,10 +31,11 @@ async function assertMasters(...names: string[]): Promise<void> {
 describe("a control plane node, with stacked etcd", () => {
   withSampleCluster(STACKED);
 
-  it("is exchanged, although it is the first of the list", async () => {
+  it("is exchanged after another run has ended, although it is the first of the list", async () => {
     await addHost("m4", { ...STACKED, masters: 4 });
     await deleteLines("m1");
-    await assertNoLogins(["w1", "w2"], () => withClients(up, WORKER));
+    const notBegun = async () => void (await runOn("m4", "test ! -e /var/log/ha-kubernetes/apply.log"));
+    await assertNoLogins(["w1", "w2"], () => withClients(() => upBehindLock("m3", notBegun), WORKER));
     await assertMasters("m2", "m3", "m4");
     await assertWiped("m1");
   });

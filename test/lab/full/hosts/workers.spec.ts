@@ -89,7 +89,7 @@ function livingWorker(): void {
 
   it("joins again when its lines return", async () => {
     await restoreLines(worker);
-    const unchanged = ["m2", "m3", "lb1", "e1"];
+    const unchanged = ["lb1", ...["w1", "w2", "w3"].filter((name) => name !== worker)];
     await assertNoLogins(unchanged, () => withClients(up));
     assert.equal((await nodeNames()).length, 7);
   });

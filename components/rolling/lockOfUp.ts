@@ -1,0 +1,107 @@
+import * as pulumi from "@pulumi/pulumi";
+import { plainKey } from "../host/connection";
+import { hasEngine } from "../host/hasEngine";
+import type { PhaseGuard } from "../host/remoteHost";
+import { allHosts } from "../spec/hosts/roles";
+import type { ClusterSpec } from "../spec/types";
+import { EngineReporter, engineRuns } from "./engineReporter";
+import { Hosts } from "./hosts";
+import { Lock } from "./lock";
+
+/** Milliseconds between two looks at the engine. After a failure or an interruption it tells the program nothing. */
+const WATCH_MS = 2000;
+
+/** The cluster whose hosts `up` changes. */
+export interface LockArgs {
+  readonly cluster: ClusterSpec;
+  /** Private ssh key; absent: the agent of SSH_AUTH_SOCK. */
+  readonly privateKey?: pulumi.Input<string> | undefined;
+  /** Whether the program may have no other hosts than those of external etcd. */
+  readonly onlyEtcd?: boolean;
+}
+
+/** By the engine's monitor, as one process may run many inline programs; then by the cluster's endpoint. */
+const locks = new WeakMap<object, Map<string, LockOfUp>>();
+
+/** The {@link Lock} as all components of one `up` share it: from the first resource that changes a host, until the last one is done. */
+export class LockOfUp implements PhaseGuard {
+  readonly hooks: pulumi.ResourceHookBinding;
+  private held: Promise<Lock> | undefined;
+  private watch: NodeJS.Timeout | undefined;
+  private unfinished = 0;
+  private work: Promise<unknown> = Promise.resolve();
+
+  private constructor(
+    name: string,
+    private readonly args: LockArgs,
+    private readonly owner: pulumi.Resource,
+  ) {
+    this.hooks = hooksOf(name, async () => void (await this.take()));
+  }
+
+  /** The lock of this cluster; undefined in a program's tests with mocks. @param owner its row shows that `up` waits */
+  static of(args: LockArgs, owner: pulumi.Resource): LockOfUp | undefined {
+    const monitor = pulumi.runtime.getMonitor();
+    if (!monitor || !hasEngine()) return undefined;
+    const name = `lock-${args.cluster.name}-${args.cluster.endpoint.address}`;
+    const ofProgram = locks.get(monitor) ?? new Map<string, LockOfUp>();
+    const lock = ofProgram.get(name) ?? new LockOfUp(name, args, owner);
+    locks.set(monitor, ofProgram.set(name, lock));
+    return lock;
+  }
+
+  /** Keeps the lock, if it is taken, until Pulumi is done with this resource. */
+  covers(resource: pulumi.Resource): void {
+    this.unfinished += 1;
+    resource.urn.apply(() => {
+      this.unfinished -= 1;
+      if (this.unfinished === 0) void this.release();
+    });
+  }
+
+  /** Runs `work` with the lock, and after all earlier work of this program. */
+  during(work: (lock: Lock) => Promise<void>): Promise<void> {
+    const held = this.take();
+    const done = Promise.all([held, this.work]).then(([lock]) => work(lock));
+    this.work = Promise.allSettled([done, this.work]);
+    return done;
+  }
+
+  private take(): Promise<Lock> {
+    const { cluster, privateKey, onlyEtcd = false } = this.args;
+    this.watch ??= setInterval(() => void this.releaseWithoutEngine(), WATCH_MS).unref();
+    this.held ??= plainKey(privateKey).then((sshPrivateKey) => {
+      const hosts = onlyEtcd ? cluster.hosts.etcd : allHosts(cluster);
+      const places = new Hosts({ topology: cluster.topology, hosts, sshPrivateKey });
+      return Lock.take(places, "pulumi up", new EngineReporter(this.owner));
+    });
+    return this.held;
+  }
+
+  private async releaseWithoutEngine(): Promise<void> {
+    if (!(await engineRuns())) await this.release();
+  }
+
+  private async release(): Promise<void> {
+    const { held } = this;
+    clearInterval(this.watch);
+    this.held = this.watch = undefined;
+    // A host's turn goes on after the engine's end.
+    await this.work;
+    await held?.then(
+      (lock) => lock.release(),
+      () => undefined,
+    );
+  }
+}
+
+/** Makes phases wait for the lock. A new cluster needs none, as `ha` can't know it yet. */
+export function guardOf(args: LockArgs, owner: pulumi.Resource): PhaseGuard | undefined {
+  return args.cluster.living ? LockOfUp.of(args, owner) : undefined;
+}
+
+/** Runs a function before each run of a command. */
+export function hooksOf(name: string, run: pulumi.ResourceHookFunction): pulumi.ResourceHookBinding {
+  const hook = new pulumi.ResourceHook(name, run);
+  return { beforeCreate: [hook], beforeUpdate: [hook] };
+}
