@@ -42,7 +42,7 @@ phase_check() {
   printf '%s\n' "$findings" >&3
   [ "$status" -ne 0 ] || return 0
   IFS=$'\t' read -r _ name seen next <<<"$(grep -m 1 "$CHECK_CUT" <<<"$findings" || grep -m 1 "^fail" <<<"$findings")"
-  die "the cluster is not healthy, $(grep -c '^fail' <<<"$findings") checks fail; the first: $name: $seen" \
+  die "the cluster is not healthy, $(grep -c '^fail' <<<"$findings") checks fail, among them $name: $seen" \
     "see the findings above it" "$next"
 }
 

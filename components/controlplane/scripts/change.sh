@@ -75,8 +75,8 @@ phase_change_control_plane() {
   read -ra restarting <<<"$(programs_to_restart)"
   [ "${#restarting[@]}" -gt 0 ] || return 0
   ! trial_unfinished control-plane || again=yes
-  if differs kube-apiserver.yaml || differs kube-controller-manager.yaml || differs kube-scheduler.yaml; then step "flags" flags_known; fi
   step "pull" node_pull
+  if differs kube-apiserver.yaml || differs kube-controller-manager.yaml || differs kube-scheduler.yaml; then step "flags" flags_known; fi
   [ ! -e "$RENEWAL" ] || step "certificates" phase_renew
   trial_begin control-plane static_pods_restart
   install_binary kubeadm /usr/local/bin/kubeadm

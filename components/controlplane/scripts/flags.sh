@@ -12,8 +12,6 @@ flags_known() {
     [ -z "$program" ] || keys[$program]=$key
   done < <(embedded flags)
   [ "${#keys[@]}" -gt 0 ] || return 0
-  # If the pull fails, `kubeadm init` says so.
-  kubeadm config images pull --config /etc/kubernetes/ha/init.yaml || true
   for program in "${!keys[@]}"; do
     image=$(kubeadm config images list --config /etc/kubernetes/ha/init.yaml | grep "/$program:")
     flags=()

@@ -35,7 +35,7 @@ download() {
   if [ ! -e "$file" ] || [ "$(file_sum "$file")" != "$2" ]; then
     rm -f "$file"
     mkdir -p "$CACHE"
-    fetch_url "$ARTIFACT_BASE/$1" "$file.part"
+    patiently download_patience download_failed "$ARTIFACT_BASE/$1" fetch_url "$ARTIFACT_BASE/$1" "$file.part"
     sum=$(file_sum "$file.part")
     if [ "$sum" != "$2" ]; then
       rm -f "$file.part"
@@ -47,13 +47,21 @@ download() {
   echo "$file"
 }
 
-# fetch_url URL FILE: downloads a file, and tries again as long as that can help. A transfer that stalls for 30 s counts as cut off.
+# fetch_url URL FILE: downloads a file, or leaves nothing of it. A transfer that stalls for 30 s counts as cut off.
 fetch_url() {
-  local from=$SECONDS pause=1 code error
-  until error=$(outbound curl -fsSL --connect-timeout 10 --speed-limit 100 --speed-time 30 -o "$2" "$1" 2>&1); do
+  local code=0
+  outbound curl -fsSL --connect-timeout 10 --speed-limit 100 --speed-time 30 -o "$2" "$1" || code=$?
+  [ "$code" -eq 0 ] || rm -f "$2"
+  return "$code"
+}
+
+# patiently PATIENCE FAILED WHAT COMMAND...: repeats a command that fetches WHAT as long as that can help. PATIENCE CODE WORDS prints the
+# seconds for that; FAILED WHAT CODE WORDS then ends with an error.
+patiently() {
+  local from=$SECONDS pause=1 code words
+  until words=$("${@:4}" 2>&1 >/dev/null); do
     code=$?
-    rm -f "$2"
-    [ $((SECONDS - from)) -lt "$(download_patience "$code" "$error")" ] || download_failed "$1" "$code" "$error"
+    [ $((SECONDS - from)) -lt "$("$1" "$code" "$words")" ] || "$2" "$3" "$code" "$words"
     sleep "$pause"
     [ "$pause" -ge 8 ] || pause=$((pause * 2))
   done
@@ -73,7 +81,8 @@ download_patience() {
 
 # server_falters CODE WORDS: true if the server is there, but turns the request away for now, or breaks its answer off.
 server_falters() {
-  [[ $1 =~ ^(18|92)$ || $2 =~ (error:|response|code)\ (408|429|50[0234])|too\ slow|reset\ by\ peer ]]
+  local status='(408|429|50[0234])'
+  [[ $1 =~ ^(18|92)$ || $2 =~ (error:|response|code)\ $status|[:\ ]$status\ [A-Z]|too\ slow|unexpected\ EOF|reset\ by\ peer ]]
 }
 
 # download_failed URL CODE WORDS: ends with an error, from curl's exit code and output.

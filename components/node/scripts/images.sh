@@ -2,6 +2,9 @@
 # shellcheck disable=SC2154
 set -euo pipefail
 
+# Words of a failed pull that no further attempt changes.
+readonly PULL_REFUSED='not found|unauthorized|denied|forbidden|x509|no space left'
+
 # node_images: imports this role's images from the bundle. Without a bundle containerd pulls images when a pod starts.
 node_images() {
   local sum path images file
@@ -41,19 +44,30 @@ node_pull() {
 
 # pull_image IMAGE: pulls an image, and tries again as long as that can help.
 pull_image() {
-  local from=$SECONDS said patience cause next
-  until said=$(outbound timeout 900 ctr -n k8s.io images pull --local --skip-metadata --hosts-dir /etc/containerd/certs.d "$1" 2>&1 >/dev/null); do
-    said=$(tail -n 1 <<<"${said:-not done after 900 s}" | cut -c1-300)
-    patience=20 cause="this host can't reach the registry, or the bundle lacks the image$(outbound_note)"
-    next="check the version, proxy and registries in the config, then pulumi up again"
-    if [[ $said =~ [:\ ](408|429|50[0234])\ [A-Z]|unexpected\ EOF|reset\ by\ peer ]]; then
-      patience=120 cause="the registry or a proxy is overloaded, or limits this site's requests" next="pulumi up again, later"
-    elif grep -qiE 'not found|unauthorized|denied|forbidden|x509|no space left' <<<"$said"; then
-      patience=0 cause="there is no such version, the registry or mirror lacks it or wants a login, its CA is not in trustedCas, or the disk is full"
-    fi
-    [ $((SECONDS - from)) -lt "$patience" ] || die "$1 can't be pulled: $said" "$cause" "$next"
-    sleep 5
-  done
+  patiently pull_patience pull_failed "$1" \
+    outbound timeout 900 ctr -n k8s.io images pull --local --skip-metadata --hosts-dir /etc/containerd/certs.d "$1"
+}
+
+# pull_patience CODE WORDS: prints for how many seconds a pull is repeated. ctr's last line counts, as it may have tried a mirror before.
+pull_patience() {
+  if server_falters 0 "${2##*$'\n'}"; then
+    echo 120
+  elif grep -qiE "$PULL_REFUSED" <<<"${2##*$'\n'}"; then
+    echo 0
+  else
+    echo 20
+  fi
+}
+
+# pull_failed IMAGE CODE WORDS: ends with an error.
+pull_failed() {
+  local cause next="check the version, proxy and registries in the config, then pulumi up again"
+  case $(pull_patience "$2" "$3") in
+  120) cause="the registry or a proxy is overloaded, or limits this site's requests" next="pulumi up again, later" ;;
+  0) cause="there is no such version, the registry or mirror lacks it or wants a login, its CA is not in trustedCas, or the disk is full" ;;
+  *) cause="this host can't reach the registry, or the bundle lacks the image$(outbound_note)" ;;
+  esac
+  die "$1 can't be pulled: $(tail -n 1 <<<"${3:-not done after 900 s}" | cut -c1-300)" "$cause" "$next"
 }
 
 # node_old_images: lets the kubelet remove the imported images of other versions of Kubernetes when it needs their room.

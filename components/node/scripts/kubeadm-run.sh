@@ -11,7 +11,6 @@ port_taken_since=""
 
 # Errors that no further attempt changes. Among the checks of kubeadm's preflight only those of other machines can pass later.
 readonly PASSING_CHECKS='\[ERROR (ExternalEtcdVersion|ImagePull)\]'
-readonly IMAGE_REFUSED='\[ERROR ImagePull\].*(not found|[Uu]nauthorized|denied|Forbidden|x509)'
 readonly CONFIG_REFUSED='Invalid value|invalid configuration|error unmarshaling|this version of kubeadm only supports'
 readonly OTHER_CA='certificate signed by unknown authority'
 readonly KUBELET_FAILS='the kubelet exits at each start'
@@ -43,7 +42,7 @@ kubeadm_hopeless() {
   if [ -n "$checks" ]; then
     kubeadm_failed "$1" "this host does not meet kubeadm's requirements" \
       "correct the host or, if you accept the risk, add ${checks//,/, } to ignorePreflightErrors; then pulumi up again"
-  elif grep -qE "$IMAGE_REFUSED" <<<"$attempt_output"; then
+  elif grep -qiE "\[ERROR ImagePull\].*($PULL_REFUSED)" <<<"$attempt_output"; then
     kubeadm_failed "$1" "the registry or its mirror lacks the image, wants a login, or has a private CA" \
       "correct registries or trustedCas in the config, then pulumi up again"
   elif grep -qF "$KUBELET_FAILS" <<<"$attempt_output"; then
