@@ -24,6 +24,7 @@ const VARIANTS = ["up", "by-hand", "services"] as const;
 
 interface Options {
   runs: number;
+  addOnRuns?: number;
   variant: "all" | (typeof VARIANTS)[number];
   save?: boolean;
 }
@@ -48,6 +49,7 @@ const program = new Command("bench")
   )
   .enablePositionalOptions()
   .option("--runs <n>", "runs of each variant", count, 3)
+  .option("--add-on-runs <n>", "fewer runs of the variant services, which takes longest", count)
   .addOption(
     new Option("--variant <variant>", "variant to measure").choices(["all", ...VARIANTS]).default("all"),
   )
@@ -124,7 +126,7 @@ program.parseAsync().catch((error: unknown) => {
 });
 
 /** Runs the variants in turn, each on new hosts. After a failure too, the lab is removed and the finished runs are reported. */
-async function bench({ runs, variant, save }: Options): Promise<void> {
+async function bench({ runs, addOnRuns = runs, variant, save }: Options): Promise<void> {
   const progress = new Progress(30);
   const cpuMeter = new CpuMeter(lab);
   const minutes = runs * MINUTES_PER_RUN;
@@ -153,7 +155,7 @@ async function bench({ runs, variant, save }: Options): Promise<void> {
         await stage("`up`", ups, () => measureUp(lab, cpuMeter, progress, "without services"));
       if (wanted("by-hand"))
         await stage("by-hand script", scripts, () => measureScript(lab, cpuMeter, progress));
-      if (wanted("services"))
+      if (wanted("services") && i > runs - addOnRuns)
         await stage("`up` with all services", upsWithServices, () =>
           measureUp(lab, cpuMeter, progress, "with services"),
         );

@@ -30,6 +30,9 @@ export interface UpRun {
   fromNothing: number;
   second: number;
   preview: number;
+  health: number;
+  /** Percentage of the machine's CPU time that the idle hosts use. */
+  idle?: number;
   /** Memory that all hosts use after the `up`, in GiB. */
   memory: number;
   /** Changes that the second `up` and the preview made or planned; must be 0. */
@@ -80,7 +83,7 @@ export interface Row extends Spread {
   title: string;
   /** Highest median that meets the goal; absent for rows without a goal. */
   goal?: number;
-  unit: "s" | "x" | "GiB" | "";
+  unit: "s" | "x" | "GiB" | "%" | "";
 }
 
 /** Figures that runs of `up` and of the script share. */
@@ -97,18 +100,24 @@ export function rows(
     ...cpuRows("`up`", ups),
     ...row("by-hand script", scripts, ({ total }) => total),
     ...cpuRows("by hand", scripts),
-    ...ratio("`up` without start-up : script", ups, scripts, (run) => run.total - startupOf(run), 1.25),
+    ...ratio("`up` without start-up : script", ups, scripts, (run) => run.total - startupOf(run), 1.1),
     ...ratio("CPU time, `up` : script", ups, scripts, ({ cpu }) => cpu.hosts + cpu.machine),
     ...serviceRows(ups, upsWithServices),
   ];
 }
 
 function serviceRows(ups: readonly UpRun[], upsWithServices: readonly UpRun[]): Row[] {
-  const pairs = upsWithServices.slice(0, ups.length).map((run, i) => [run, ups[i] ?? run] as const);
+  // From the end, as the first runs may have left the add-ons out.
+  const pairs = upsWithServices
+    .toReversed()
+    .slice(0, ups.length)
+    .map((run, i) => [run, ups.at(-1 - i) ?? run] as const);
   return [
     ...row("`up` with all add-ons", upsWithServices, ({ total }) => total),
     ...row("- added by the add-ons", pairs, ([all, bare]) => all.total - bare.total, 90),
     ...row("- memory of the hosts, all add-ons", upsWithServices, ({ memory }) => memory, 8, "GiB"),
+    ...row("- CPU time of the idle hosts, all add-ons", upsWithServices, ({ idle = NaN }) => idle, 45, "%"),
+    ...row("`ha health`, all add-ons", upsWithServices, ({ health }) => health),
     ...row("second `up`, 0 changes", upsWithServices, ({ second }) => second, 15),
     ...row("`preview`, 0 changes", upsWithServices, ({ preview }) => preview, 15),
     ...row("`npm run lab` from nothing, warm cache", upsWithServices, ({ fromNothing }) => fromNothing, 180),
@@ -122,6 +131,7 @@ function upRows(ups: readonly UpRun[]): Row[] {
     ...row("- operations", ups, ({ operations }) => operations),
     ...row("- Pulumi's shutdown", ups, ({ shutdown }) => shutdown),
     ...row("- critical path of the operations", ups, ({ criticalPath }) => secondsOf(criticalPath)),
+    ...row("`ha health`", ups, ({ health }) => health, 10),
   ];
 }
 

@@ -12,6 +12,7 @@ import { BUNDLE_URL, renderByHand } from "./by-hand/render";
 import { criticalPath, dependenciesOf } from "./criticalPath";
 import type { CpuMeter } from "./cpuTime";
 import type { ScriptRun, Step, UpRun } from "./figures";
+import { idleLoad, requireHealth } from "./standing";
 
 /** The lab's default hosts, with a cluster without services. */
 const WITHOUT_SERVICES = { ...DEFAULT_SHAPE, without: PARTS };
@@ -25,7 +26,7 @@ export async function clear(lab: Lab): Promise<void> {
   await rm(lab.dir, { recursive: true, force: true });
 }
 
-/** Measures `pulumi up` on newly booted hosts, then a second `up` and a preview. */
+/** Measures `pulumi up` on newly booted hosts, then a second `up`, a preview, `ha health` and, with services, the idle cluster. */
 export async function measureUp(
   lab: Lab,
   cpuMeter: CpuMeter,
@@ -46,8 +47,11 @@ export async function measureUp(
   const end = Math.max(...steps.map((step) => step.to)) / 1000;
   const [again, second] = await timed(() => pulumiUp(lab, engine, progress));
   const [shown, preview] = await timed(() => operate(lab, engine, progress, ["preview", "--parallel", "48"]));
+  const [, health] = await timed(() => progress.stage("ha health", () => requireHealth(lab)));
   return {
     total,
+    health,
+    ...(services === "with services" && { idle: await progress.stage("idle", () => idleLoad(cpuMeter)) }),
     startup,
     operations: end - startup,
     shutdown: total - end,

@@ -37,8 +37,9 @@ export const HOST_FILES: Record<"node" | Role, Record<string, string>> = {
     "approver.sh": "usr/local/sbin/kubelet-serving-approver",
     "approver.service": "etc/systemd/system/kubelet-serving-approver.service",
     "bootstrap.yaml": "root/by-hand/bootstrap.yaml",
+    "coredns.yaml": "root/by-hand/coredns.yaml",
   },
-  worker: { "kubeadm-join.yaml": "run/ha-kubernetes/join.yaml" },
+  worker: { "kubeadm-join.yaml": "run/ha-kubernetes-join/join.yaml" },
   etcd: {
     "etcd.yaml": "etc/etcd/etcd.yaml",
     "etcd.service": "etc/systemd/system/etcd.service",

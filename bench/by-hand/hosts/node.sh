@@ -15,6 +15,7 @@ prepare() {
   sysctl -q -e -p /etc/sysctl.d/90-ha-kubernetes.conf 2>/dev/null || true
   swapoff -a 2>/dev/null || true
   systemctl mask --quiet swap.target
+  [ ! -e /etc/kubernetes/ha ] || install -d -m 0700 /etc/kubernetes/ha/patches
   install_all
   systemctl enable --quiet kubelet
   # A master that joins finds the cluster by this kubeconfig, which it can make itself, as it has the CA's key.
@@ -33,6 +34,7 @@ init() {
   rm -f /etc/kubernetes/super-admin.conf
   kubectl create --validate=false -f "$HERE/bootstrap.yaml" -f "$HERE/network.yaml" -f "$HERE/tokens.yaml" >/dev/null
   rm -f "$HERE/tokens.yaml"
+  kubectl -n kube-system patch deployment coredns --patch-file "$HERE/coredns.yaml" >/dev/null
   systemctl enable --quiet --now kubelet-serving-approver
 }
 
@@ -45,7 +47,7 @@ join() {
   fi
   for try in 1 2 3; do
     if kubeadm join --config "$config" >"$HERE/join.log" 2>&1; then
-      rm -rf /run/ha-kubernetes
+      rm -rf /run/ha-kubernetes-join
       [ ! -e /etc/kubernetes/ha ] || systemctl enable --quiet --now kubelet-serving-approver
       return
     fi
@@ -56,7 +58,7 @@ join() {
   return 1
 }
 
-# wake_kubelet ADDRESS: the package does the same on a master that joins, see wake_kubelet in components/controlplane/scripts/master.sh.
+# wake_kubelet ADDRESS: the package does the same on a master that joins, see wake_kubelet in components/controlplane/scripts/kubeadm.sh.
 wake_kubelet() {
   until curl -fsS --max-time 5 --cacert /etc/kubernetes/pki/ca.crt "https://$1:6443/readyz" >/dev/null 2>&1; do sleep 0.5; done
   [ -e /var/lib/kubelet/pki/kubelet-client-current.pem ] || systemctl restart kubelet

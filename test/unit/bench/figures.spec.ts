@@ -13,6 +13,8 @@ function upRun(change: Partial<UpRun>): UpRun {
     fromNothing: 120,
     second: 12,
     preview: 8,
+    health: 6,
+    idle: 50,
     memory: 4,
     changes: 0,
     cpu: { hosts: 150, machine: 50, free: 2 },
@@ -78,7 +80,8 @@ describe("figures of the benchmark", () => {
     assert.match(text, /^\| second `up`.* \| met: at most 15 s \|$/m);
     assert.match(text, /^\| - added by the add-ons \| 20\.0 s \| .* \| met: at most 90 s \|$/m);
     assert.match(text, /^\| - memory .* \| 9\.0 GiB \| .* \| missed: at most 8 GiB \|$/m);
-    assert.match(text, /^\| `up` without start-up : script \| 2\.00 x \| .* \| missed: at most 1\.25 x \|$/m);
+    assert.match(text, /^\| - CPU time of the idle hosts.* \| 50\.0 % \| missed: at most 45 % \|$/m);
+    assert.match(text, /^\| `up` without start-up : script \| 2\.00 x \| .* \| missed: at most 1\.1 x \|$/m);
   });
 
   it("count the steps of the critical path without the pauses between them", () => {
