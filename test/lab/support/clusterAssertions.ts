@@ -44,7 +44,12 @@ export async function assertOneCluster(): Promise<void> {
   const inits = await Promise.all(
     MASTERS.map((host) => runOn(host, "grep -cx -e '-- init' /var/log/ha-kubernetes/apply.log || true")),
   );
-  assert.deepEqual(inits, ["1", "0", "0"], "runs of kubeadm init in the control plane nodes' logs");
+  // An interrupted `kubeadm init` runs again.
+  assert.deepEqual(
+    MASTERS.filter((_, i) => inits[i] !== "0"),
+    ["m1"],
+    "hosts whose logs have a kubeadm init",
+  );
   const nodes = await kubectl(
     "get",
     "nodes",

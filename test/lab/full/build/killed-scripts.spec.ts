@@ -4,15 +4,13 @@ import { join } from "node:path";
 import { storedResources } from "../../../../lab/checkpoint";
 import { hostsOf } from "../../../../lab/labHosts";
 import { EXTERNAL, newHosts, withNewHosts } from "../../support/cluster";
-import { SEED, spread } from "../../support/killPoints";
+import { random, SEED } from "../../support/killPoints";
 import { caInState } from "../../support/clusterAssertions";
 import { readyNodes } from "../../support/kubectl";
 import { assertUpChangesNothing, lab, progress, runOn, saveKubeconfig, tryUp, up } from "../../support/lab";
 import { etcdctl } from "../../support/etcd";
 
 const KILL_SCRIPT = readFileSync(join(__dirname, "..", "..", "support", "killAtLine.sh"), "utf8");
-/** Kills for each phase on each host. Every kill costs an `up`, and each role has several hosts. */
-const KILLS_PER_PHASE = 1;
 
 /** A phase on a host, with the number of lines that a complete build executes. */
 interface Phase {
@@ -32,12 +30,10 @@ async function newHostsWithKills(phases: readonly Phase[] = []): Promise<void> {
   await onAllHosts(async (host) => {
     const kills = phases
       .filter((phase) => phase.host === host)
-      .map(({ phase, lines }) => {
-        const at = spread(KILLS_PER_PHASE, `${SEED}/${host}/${phase}`).map(
-          (part) => 1 + Math.floor(part * lines),
-        );
-        return `printf '%s\\n' ${at.join(" ")} >/root/kills/${phase}`;
-      });
+      .map(
+        ({ phase, lines }) =>
+          `echo ${1 + Math.floor(random(`${SEED}/${host}/${phase}`) * lines)} >/root/kills/${phase}`,
+      );
     const install = `
       echo 'export BASH_ENV=/root/kill-at-line.sh' >/root/.bashrc
       cat >/root/kill-at-line.sh <<'END'\n${KILL_SCRIPT}\nEND`;
@@ -96,9 +92,8 @@ describe(`scripts that are killed on their hosts at random lines (HA_LAB_SEED=${
       assert.equal(now, ca, "a second CA was made");
     }
     for (const kill of kills) progress.say(`killed: ${kill}`);
-    const planned = phases.length * KILLS_PER_PHASE;
-    progress.say(`${kills.length} of ${planned} kills reached their line`);
-    assert(kills.length > planned / 2);
+    progress.say(`${kills.length} of ${phases.length} kills reached their line`);
+    assert(kills.length > phases.length / 2);
     assert.equal(await caInState(), ca);
   });
 

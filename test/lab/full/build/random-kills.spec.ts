@@ -1,32 +1,32 @@
 import { strict as assert } from "node:assert";
 import { storedResources } from "../../../../lab/checkpoint";
-import { newHosts, COMPACT_WITH_SERVICES, withNewHosts } from "../../support/cluster";
+import { COMPACT_WITH_SERVICES, withNewHosts } from "../../support/cluster";
 import { killedUp } from "../../support/killedUp";
-import { lab, progress } from "../../support/lab";
-import { randomKillPoints, SEED, type KillPoint } from "../../support/killPoints";
+import { lab } from "../../support/lab";
+import { random, SEED } from "../../support/killPoints";
 import { caInState, finishByRerun } from "../../support/clusterAssertions";
 import { scaled } from "../../support/timeouts";
 
-const KILLS = 6;
+/** The parts of a build: the step with which each begins, and the seconds that it takes even on a fast machine. */
+const PARTS = {
+  "lab-pki-ca": 3,
+  "lab-master-m1-stage": 15,
+  "lab-master-m1-apply": 12,
+  "lab-master-m3-apply": 25,
+  "lab-cni-master-network": 40,
+  "lab-sample-mysql-promote": 10,
+};
 
-describe(`\`up\` that is killed at random times of a complete build (HA_LAB_SEED=${SEED})`, () => {
+describe(`\`up\` that is killed at a random time in each part of a complete build (HA_LAB_SEED=${SEED})`, () => {
   withNewHosts(COMPACT_WITH_SERVICES);
 
-  let killPoints: KillPoint[] = [];
-
-  it("succeeds without a kill, which gives the times for the kills", async () => {
-    killPoints = randomKillPoints(await finishByRerun(), KILLS, SEED);
-    for (const { step, after } of killPoints) progress.say(`will kill ${after.toFixed(1)} s into ${step}`);
-  });
-
-  it(`is completed by another \`up\`, as one cluster, after ${KILLS} kills in one build`, async function () {
+  it("is completed by another `up`, as one cluster", async function () {
     this.timeout(scaled(1200) * 1000);
-    await newHosts(COMPACT_WITH_SERVICES);
     const cas = new Set<string | undefined>();
-    for (const { step, after } of killPoints) {
-      // An earlier run may have been faster than the first build.
+    for (const [step, seconds] of Object.entries(PARTS)) {
+      // The kill before may have come late.
       if ((await storedResources(lab)).some(({ urn }) => urn.endsWith(`::${step}`))) continue;
-      await killedUp(step, after);
+      await killedUp(step, seconds * random(`${SEED}/${step}`));
       cas.add(await caInState());
     }
     await finishByRerun();

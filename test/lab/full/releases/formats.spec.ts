@@ -63,6 +63,7 @@ const CASES: [Format, Shape][] = [
   [2, STACKED],
   [3, STACKED],
   [4, COMPACT_WITH_WORKER],
+  [5, COMPACT_WITH_WORKER],
 ];
 
 for (const [format, shape] of CASES)

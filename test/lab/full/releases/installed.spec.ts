@@ -49,7 +49,7 @@ describe(`examples/cluster outside the checkout, with the tarball as its depende
   it("refuses in the preview a change that the cluster can't take", async () => {
     await editConfig((cluster) => (cluster["kubernetesVersion"] = "1.35.8"));
     await assert.rejects(engine.pulumi(["preview"]), ({ output }: { output: string }) =>
-      /kubernetesVersion: 1\.35\.8 was/.test(output),
+      /kubernetesVersion.*1\.35\.8.*downgrade/.test(output),
     );
     await editConfig((cluster) => delete cluster["kubernetesVersion"]);
   });
