@@ -80,7 +80,7 @@ export class ControlPlane extends HostGroup {
       // etcd takes one learner at a time, and kubeadm waits for its place. That is fast, but a running cluster must not risk two failed joins.
       rollout: { order: cluster.topology === "stacked" && cluster.living ? "one by one" : "first alone" },
       after: args.after,
-      guard: guardOf(args, this),
+      guard: guardOf(args),
       formerNames: { stage: "prepare", apply: "kubeadm" },
       stage: () => ({
         parameters: { cluster: pki.clusterId, ...certificates },

@@ -54,7 +54,7 @@ export class HostRemoval extends pulumi.ComponentResource {
     );
     const master = new RemoteHost(
       `${name}-master`,
-      { host, privateKey: args.privateKey, script, guard: guardOf(args, this) },
+      { host, privateKey: args.privateKey, script, guard: guardOf(args) },
       { parent: this },
     );
     const names = (list: readonly { name: string }[]) => list.map((node) => node.name).join(",");

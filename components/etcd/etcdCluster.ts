@@ -98,7 +98,7 @@ export class EtcdCluster extends HostGroup {
       privateKey: args.privateKey,
       script,
       rollout: { order: "one by one", afterAllStaged: true },
-      guard: guardOf({ ...args, onlyEtcd: args.rolledByCaller !== true }, this),
+      guard: guardOf({ ...args, onlyEtcd: args.rolledByCaller !== true }),
       formerNames: { stage: "install", apply: "health" },
       stage: phase,
       apply: phase,

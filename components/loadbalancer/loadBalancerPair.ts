@@ -103,7 +103,7 @@ export class LoadBalancerPair extends HostGroup {
       script: scriptsOf(`${name}-script`, args.cluster, this),
       rollout: { order: "one by one" },
       ...(args.changeAfter && { after: args.changeAfter }),
-      guard: guardOf(args, this),
+      guard: guardOf(args),
       formerNames: { stage: "prepare", apply: "install" },
       stage: phase,
       apply: phase,

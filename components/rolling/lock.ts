@@ -91,7 +91,7 @@ export class Lock {
   }
 
   /** Waits for the lock. @param command what the operator has typed, for others who wait */
-  static async take(hosts: Places, command: string, progress: Reporter): Promise<Lock> {
+  static async take(hosts: Places, command: string, progress: Pick<Reporter, "say">): Promise<Lock> {
     const lock = new Lock(hosts, command);
     await lock.takeShares(progress);
     return lock;
@@ -127,7 +127,7 @@ export class Lock {
     ]);
   }
 
-  private async takeShares(progress: Reporter): Promise<void> {
+  private async takeShares(progress: Pick<Reporter, "say">): Promise<void> {
     const end = Date.now() + PATIENCE * 1000;
     for (let shown = ""; ;) {
       const results = await Promise.allSettled(this.shares.map((share) => share.take(this.holder)));

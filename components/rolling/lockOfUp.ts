@@ -4,7 +4,7 @@ import { hasEngine } from "../host/hasEngine";
 import type { PhaseGuard } from "../host/remoteHost";
 import { allHosts } from "../spec/hosts/roles";
 import type { ClusterSpec } from "../spec/types";
-import { EngineReporter, engineRuns } from "./engineReporter";
+import { engineRuns } from "./engineReporter";
 import { Hosts } from "./hosts";
 import { Lock } from "./lock";
 
@@ -34,18 +34,17 @@ export class LockOfUp implements PhaseGuard {
   private constructor(
     name: string,
     private readonly args: LockArgs,
-    private readonly owner: pulumi.Resource,
   ) {
     this.hooks = hooksOf(name, async () => void (await this.take()));
   }
 
-  /** The lock of this cluster; undefined in a program's tests with mocks. @param owner its row shows that `up` waits */
-  static of(args: LockArgs, owner: pulumi.Resource): LockOfUp | undefined {
+  /** The lock of this cluster; undefined in a program's tests with mocks. */
+  static of(args: LockArgs): LockOfUp | undefined {
     const monitor = pulumi.runtime.getMonitor();
     if (!monitor || !hasEngine()) return undefined;
     const name = `lock-${args.cluster.name}-${args.cluster.endpoint.address}`;
     const ofProgram = locks.get(monitor) ?? new Map<string, LockOfUp>();
-    const lock = ofProgram.get(name) ?? new LockOfUp(name, args, owner);
+    const lock = ofProgram.get(name) ?? new LockOfUp(name, args);
     locks.set(monitor, ofProgram.set(name, lock));
     return lock;
   }
@@ -73,7 +72,7 @@ export class LockOfUp implements PhaseGuard {
     this.held ??= plainKey(privateKey).then((sshPrivateKey) => {
       const hosts = onlyEtcd ? cluster.hosts.etcd : allHosts(cluster);
       const places = new Hosts({ topology: cluster.topology, hosts, sshPrivateKey });
-      return Lock.take(places, "pulumi up", new EngineReporter(this.owner));
+      return Lock.take(places, "pulumi up", { say: (line) => void pulumi.log.warn(line) });
     });
     return this.held;
   }
@@ -96,8 +95,8 @@ export class LockOfUp implements PhaseGuard {
 }
 
 /** Makes phases wait for the lock. A new cluster needs none, as `ha` can't know it yet. */
-export function guardOf(args: LockArgs, owner: pulumi.Resource): PhaseGuard | undefined {
-  return args.cluster.living ? LockOfUp.of(args, owner) : undefined;
+export function guardOf(args: LockArgs): PhaseGuard | undefined {
+  return args.cluster.living ? LockOfUp.of(args) : undefined;
 }
 
 /** Runs a function before each run of a command. */

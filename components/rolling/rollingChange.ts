@@ -60,7 +60,7 @@ export class RollingChange extends pulumi.ComponentResource {
     const { groups, privateKey, after = [] } = args;
     const edits = pulumi.all(groups.map((group) => this.editOf(name, group)));
     const hookName = [name, ...groups.map(({ role }) => role)].join("-");
-    const lock = LockOfUp.of({ ...args, onlyEtcd: onlyEtcd(groups) }, this);
+    const lock = LockOfUp.of({ ...args, onlyEtcd: onlyEtcd(groups) });
     const steps = async (call: pulumi.ResourceHookArgs): Promise<void> => {
       const roles = await changedRoles(groups, call);
       if (roles.length > 0) await lock?.during((held) => this.run(args, roles, held));

@@ -72,7 +72,7 @@ export class Workers extends HostGroup {
       // too, but then each added or removed worker would change other workers in the state.
       rollout: { order: "together" },
       after: args.joinAfter,
-      guard: guardOf(args, this),
+      guard: guardOf(args),
       formerNames: { stage: "prepare", apply: "join" },
       stage: () => ({ parameters: { cluster: pki.clusterId }, secrets: stageSecrets(cluster, args.secrets) }),
       apply: (host) => ({
