@@ -90,10 +90,20 @@ export class Lock {
     this.holder = `${command} on ${hostname()}, since ${new Date().toISOString()}`;
   }
 
-  /** Waits for the lock. @param command what the operator has typed, for others who wait */
-  static async take(hosts: Places, command: string, progress: Pick<Reporter, "say">): Promise<Lock> {
+  /**
+   * Waits for the lock.
+   *
+   * @param command what the operator has typed, for others who wait
+   * @param signal ends the wait
+   */
+  static async take(
+    hosts: Places,
+    command: string,
+    progress: Pick<Reporter, "say">,
+    signal?: AbortSignal,
+  ): Promise<Lock> {
     const lock = new Lock(hosts, command);
-    await lock.takeShares(progress);
+    await lock.takeShares(progress, signal);
     return lock;
   }
 
@@ -112,13 +122,18 @@ export class Lock {
     }
   }
 
-  /** Takes the shares again that hosts have lost by a reboot. @throws if all were lost, as another run may have changed hosts since */
-  async renew(): Promise<void> {
+  /** @throws if all shares were lost, as another run may have changed hosts since */
+  require(): void {
     if (!this.shares.some(({ held }) => held))
       throw new AdvisedError({
         seen: "the connections that hold the lock have ended. Likely cause: this machine was offline",
         next: "the same command again",
       });
+  }
+
+  /** Takes the shares again that hosts have lost by a reboot. @throws as {@link require} does */
+  async renew(): Promise<void> {
+    this.require();
     const [holder, again] = [this.holder, this.shares.filter(({ held }) => !held)];
     // Not for longer, as a dead host would hold up every turn.
     await Promise.race([
@@ -127,7 +142,7 @@ export class Lock {
     ]);
   }
 
-  private async takeShares(progress: Pick<Reporter, "say">): Promise<void> {
+  private async takeShares(progress: Pick<Reporter, "say">, signal?: AbortSignal): Promise<void> {
     const end = Date.now() + PATIENCE * 1000;
     for (let shown = ""; ;) {
       const results = await Promise.allSettled(this.shares.map((share) => share.take(this.holder)));
@@ -148,7 +163,7 @@ export class Lock {
           next: "the same command after its end",
         });
       if (other.stderr !== shown) progress.say(`waiting for another run: ${(shown = other.stderr)}`);
-      await sleep(500 + Math.random() * 2000);
+      await sleep(500 + Math.random() * 2000, undefined, { signal });
     }
   }
 

@@ -1,7 +1,10 @@
+import { AsyncResource } from "node:async_hooks";
 import * as pulumi from "@pulumi/pulumi";
 import { plainKey } from "../host/connection";
 import { hasEngine } from "../host/hasEngine";
+import { stateOf } from "../host/outputState";
 import type { PhaseGuard } from "../host/remoteHost";
+import { etcdHosts } from "../spec/hosts/etcdHosts";
 import { allHosts } from "../spec/hosts/roles";
 import type { ClusterSpec } from "../spec/types";
 import { engineRuns } from "./engineReporter";
@@ -20,42 +23,47 @@ export interface LockArgs {
   readonly onlyEtcd?: boolean;
 }
 
-/** By the engine's monitor, as one process may run many inline programs; then by the cluster's endpoint. */
+/** By the engine's monitor, as one process may run many inline programs; then by the cluster. */
 const locks = new WeakMap<object, Map<string, LockOfUp>>();
 
 /** The {@link Lock} as all components of one `up` share it: from the first resource that changes a host, until the last one is done. */
 export class LockOfUp implements PhaseGuard {
   readonly hooks: pulumi.ResourceHookBinding;
   private held: Promise<Lock> | undefined;
+  private wanted = new AbortController();
   private watch: NodeJS.Timeout | undefined;
   private unfinished = 0;
   private work: Promise<unknown> = Promise.resolve();
 
   private constructor(
     name: string,
-    private readonly args: LockArgs,
+    private args: LockArgs,
   ) {
-    this.hooks = hooksOf(name, async () => void (await this.take()));
+    this.hooks = hooksOf(name, async () => (await this.take()).require());
   }
 
   /** The lock of this cluster; undefined in a program's tests with mocks. */
   static of(args: LockArgs): LockOfUp | undefined {
     const monitor = pulumi.runtime.getMonitor();
     if (!monitor || !hasEngine()) return undefined;
-    const name = `lock-${args.cluster.name}-${args.cluster.endpoint.address}`;
+    const { name, endpoint } = args.cluster;
+    const key = [name, endpoint.address, ...etcdHosts(args.cluster).map(({ ssh }) => ssh.hostKey)].join();
     const ofProgram = locks.get(monitor) ?? new Map<string, LockOfUp>();
-    const lock = ofProgram.get(name) ?? new LockOfUp(name, args);
-    locks.set(monitor, ofProgram.set(name, lock));
+    const lock = ofProgram.get(key) ?? new LockOfUp(`ha-kubernetes-lock-${ofProgram.size + 1}`, args);
+    if (args.onlyEtcd !== true) lock.args = args;
+    locks.set(monitor, ofProgram.set(key, lock));
     return lock;
   }
 
   /** Keeps the lock, if it is taken, until Pulumi is done with this resource. */
   covers(resource: pulumi.Resource): void {
-    this.unfinished += 1;
-    resource.urn.apply(() => {
+    const done = (): void => {
       this.unfinished -= 1;
       if (this.unfinished === 0) void this.release();
-    });
+    };
+    this.unfinished += 1;
+    // `apply` would miss a resource that has failed or was skipped, after which `up --continue-on-error` waits for the program's end.
+    stateOf(resource.urn).isKnown.then(done, done);
   }
 
   /** Runs `work` with the lock, and after all earlier work of this program. */
@@ -68,11 +76,12 @@ export class LockOfUp implements PhaseGuard {
 
   private take(): Promise<Lock> {
     const { cluster, privateKey, onlyEtcd = false } = this.args;
+    const { signal } = this.wanted;
     this.watch ??= setInterval(() => void this.releaseWithoutEngine(), WATCH_MS).unref();
     this.held ??= plainKey(privateKey).then((sshPrivateKey) => {
       const hosts = onlyEtcd ? cluster.hosts.etcd : allHosts(cluster);
       const places = new Hosts({ topology: cluster.topology, hosts, sshPrivateKey });
-      return Lock.take(places, "pulumi up", { say: (line) => void pulumi.log.warn(line) });
+      return Lock.take(places, "pulumi up", { say: (line) => void pulumi.log.warn(line) }, signal);
     });
     return this.held;
   }
@@ -85,6 +94,8 @@ export class LockOfUp implements PhaseGuard {
     const { held } = this;
     clearInterval(this.watch);
     this.held = this.watch = undefined;
+    this.wanted.abort();
+    this.wanted = new AbortController();
     // A host's turn goes on after the engine's end.
     await this.work;
     await held?.then(
@@ -101,6 +112,7 @@ export function guardOf(args: LockArgs): PhaseGuard | undefined {
 
 /** Runs a function before each run of a command. */
 export function hooksOf(name: string, run: pulumi.ResourceHookFunction): pulumi.ResourceHookBinding {
-  const hook = new pulumi.ResourceHook(name, run);
+  // An inline program has its engine in an AsyncLocalStorage, which the SDK does not restore for hooks.
+  const hook = new pulumi.ResourceHook(name, AsyncResource.bind(run));
   return { beforeCreate: [hook], beforeUpdate: [hook] };
 }

@@ -3,13 +3,8 @@ import { RemoteHost } from "../host/remoteHost";
 import { isGroup } from "../spec/acceptedParts";
 import type { Path } from "../spec/schemaPaths";
 import type { ClusterSpec, HostSpec } from "../spec/types";
+import { stateOf } from "../host/outputState";
 import { Placeholders, type EarlierHosts } from "./placeholders";
-
-/** The SDK has no public way to wait for an Output that may be unknown. Its versions read these fields of each other's Outputs. */
-interface OutputState {
-  readonly isKnown: Promise<boolean>;
-  readonly isSecret: Promise<boolean>;
-}
 
 /** The Outputs and promises in a config that a program computes, such as the addresses of its virtual machines. */
 export class PendingValues {
@@ -95,7 +90,7 @@ export class PendingValues {
 
   private async valueOf(output: pulumi.Output<unknown>, path: Path, open: Path[]): Promise<unknown> {
     this.outputs.push({ path, output });
-    const state = output as unknown as OutputState;
+    const state = stateOf(output);
     const [known, secret] = await Promise.all([state.isKnown, state.isSecret]);
     const key = keyOf(path);
     // Addresses and public keys are no secrets, though providers often mark them so.
