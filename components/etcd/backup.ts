@@ -6,6 +6,7 @@ import { shellQuote } from "../host/quote";
 import { shellFile } from "../host/script";
 import { s3Credentials } from "../objects/s3";
 import { namedSecret, type NamedSecrets } from "../objects/secrets";
+import { etcdRole } from "../spec/hosts/etcdHosts";
 import { PROFILES } from "../spec/profiles";
 import type { ClusterSpec, EtcdBackupStore, HostSpec } from "../spec/types";
 
@@ -28,7 +29,7 @@ type Role = "etcd" | "master";
 
 /** Whether hosts of this role have a member of etcd, of which they take snapshots. */
 function savesData(cluster: ClusterSpec, role: Role): boolean {
-  return role === "etcd" || cluster.topology === "stacked";
+  return role === etcdRole(cluster.topology);
 }
 
 /** Variables of a role's script for {@link BACKUP_SCRIPT}. */

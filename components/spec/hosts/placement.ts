@@ -1,6 +1,7 @@
 import { tolerated } from "../quorum";
 import { hostsOf, onHosts, plural, topologyOf, type RuleProblem } from "../rules";
 import type { ClusterConfig } from "../schema";
+import { etcdRole } from "./etcdHosts";
 import type { HostConfig } from "./hosts";
 
 /** Hosts that fail together. */
@@ -22,7 +23,7 @@ interface Group {
 
 /** Hosts that stand in for each other, but share a rack or zone. */
 export function* placement(config: ClusterConfig, living: boolean): Generator<RuleProblem> {
-  const stacked = topologyOf(config) === "stacked";
+  const stacked = etcdRole(topologyOf(config)) === "master";
   const groups: Group[] = [
     { noun: "etcd member", hosts: hostsOf(config, "etcd"), hasQuorum: true, loss: STOPS, mustSpread: true },
     {
@@ -70,7 +71,7 @@ function* spread(
         : `spread them over ${names.join(", ")}`;
     const message = `holds ${total === 2 ? "both" : `all ${total}`} ${group.noun}s: ${group.loss}`;
     yield onHosts(stops ? "error" : "warning", seen, message, cure);
-  } else if (group.hasQuorum && most > tolerated(total)) {
+  } else if (group.hasQuorum && most > Math.max(1, tolerated(total))) {
     const message = `holds ${most} of ${plural(total, group.noun)}: without it the rest has no quorum`;
     yield onHosts("warning", seen, message, `let no ${domain} hold more than ${tolerated(total)}`);
   } else if (most > 1 && unused !== undefined) {

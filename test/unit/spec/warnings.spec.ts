@@ -35,6 +35,15 @@ const CASES: Case[] = [
     true,
   ],
   [
+    "a missing etcd member of a running cluster, whose others have a rack each",
+    () => placed("rack", { "etcd-1": "r1", "etcd-2": "r2" }, without(["etcd-3"])),
+    [
+      "hosts: 2 etcd members where profile small has 3",
+      "fix: add 1 etcd member soon: the cluster has less redundancy than its profile promises",
+    ],
+    true,
+  ],
+  [
     "a missing etcd member of a running cluster",
     () => without(["etcd-3"]),
     [
