@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { promisify } from "node:util";
 import { Client, type ServerHostKeyAlgorithm } from "ssh2";
+import { AdvisedError, seenIn } from "../../components/host/advisedError";
 import type { Remote } from "../../components/host/remote";
 import { messageOf } from "../shared/errors";
 
@@ -119,11 +120,18 @@ async function scan(
       });
     });
   } catch (error) {
-    const reason = messageOf(error) || String((error as { code?: unknown }).code);
-    throw new Error(
+    const reason = seenIn(error) || String((error as { code?: unknown }).code);
+    const advice = error instanceof AdvisedError ? error.fields.next : undefined;
+    throw new AdvisedError(
       reason.includes("no matching host key")
-        ? `${serverName(server)} has no ed25519 or ECDSA host key. Next: on the host: ssh-keygen -A, and restart sshd`
-        : `${serverName(server)}: no ssh connection: ${reason}${reason.includes("Next: ") ? "" : `. Next: ssh -p ${port} ${address}`}`,
+        ? {
+            seen: `${serverName(server)} has no ed25519 or ECDSA host key`,
+            next: "on the host: ssh-keygen -A, and restart sshd",
+          }
+        : {
+            seen: `${serverName(server)}: no ssh connection: ${reason}`,
+            next: advice ?? `ssh -p ${port} ${address}`,
+          },
       { cause: error },
     );
   } finally {

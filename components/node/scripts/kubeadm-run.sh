@@ -43,7 +43,7 @@ kubeadm_hopeless() {
     kubeadm_failed "$1" "this host does not meet kubeadm's requirements" \
       "correct the host or, if you accept the risk, add ${checks//,/, } to ignorePreflightErrors; then pulumi up again"
   elif grep -qiE "\[ERROR ImagePull\].*($PULL_REFUSED)" <<<"$attempt_output"; then
-    kubeadm_failed "$1" "the registry or its mirror lacks the image, wants a login, or has a private CA" \
+    kubeadm_failed "$1" "the registry or its mirror lacks the image, wants a login or has a private CA, or the disk is full" \
       "correct registries or trustedCas in the config, then pulumi up again"
   elif grep -qF "$KUBELET_FAILS" <<<"$attempt_output"; then
     kubeadm_failed "$1" "that error, or a value in section kubelet that this host can't meet" \

@@ -2,6 +2,7 @@ import { rejects } from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { FORMAT } from "../../../components/spec/record/record";
 import { readConfig, readOutputs, writeSecret } from "../../../ha/shared/stack";
 
 describe("errors of the stack's outputs and config", () => {
@@ -15,6 +16,12 @@ describe("errors of the stack's outputs and config", () => {
   after(() => {
     process.env["PATH"] = path;
     rmSync(folder, { recursive: true });
+  });
+
+  it("refuse the stack of a later release", async () => {
+    const outputs = JSON.stringify({ builtWith: { format: String(FORMAT + 1) } });
+    writeFileSync(join(folder, "pulumi"), `#!/bin/sh\necho '${outputs}'\n`, { mode: 0o755 });
+    await rejects(readOutputs({}), new RegExp(`format ${FORMAT + 1}`));
   });
 
   // The messages of Pulumi 3.274.
