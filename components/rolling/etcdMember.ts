@@ -1,6 +1,11 @@
+import { join } from "node:path";
 import { shellQuote } from "../host/quote";
 import type { Remote } from "../host/remote";
+import { shellFile } from "../host/script";
 import type { Reporter } from "./reporter";
+
+/** Shell file with `hand_over_lead`. It is sent along, as a host's own script may be of an earlier release. */
+const MEMBERS_SCRIPT = join(__dirname, "../etcd/scripts/members.sh");
 
 const MIB = 2 ** 20;
 
@@ -67,12 +72,12 @@ export function leads(member: Remote): Promise<boolean> {
   );
 }
 
-/** Transfers the leadership to another member, if this one has it. Otherwise its end would stop writes until an election, for a second. */
+/** Transfers the leadership to another member, if this one has it. */
 export async function moveLead(from: Remote, to: Remote, progress: Reporter): Promise<void> {
   if (!(await leads(from))) return;
-  const { id } = await statusOf(to);
+  const call = `eval "$(cat)"; hand_over_lead ${from.host.address} ${to.host.address}`;
   await progress.stage(`transfer the leadership from ${from.host.name} to ${to.host.name}`, () =>
-    etcdctl(from, `move-leader ${id}`),
+    from.run(call, { input: shellFile(MEMBERS_SCRIPT) }),
   );
 }
 

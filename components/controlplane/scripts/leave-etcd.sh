@@ -47,18 +47,13 @@ member_can_go() {
     "other members are down" "repair those hosts first, or take them out with 'lost: true'; then pulumi up again"
 }
 
-# remove_member ID: removes a member. Hands on the lead before, as an election would stop writes for a second.
+# remove_member ID: removes a member, which hands over its leadership before.
 remove_member() {
-  local address next their_address leader
+  local address others
   member_can_go "$1"
   address=$(address_of "$1")
-  leader=$(etcd_call "$contact" maintenance/status '{}' | jq -r .leader)
-  if [ "$leader" = "$1" ]; then
-    while read -r next their_address; do
-      member_healthy "$their_address" || continue
-      ! etcd_call "$address" maintenance/transfer-leadership "{\"targetID\": \"$next\"}" || break
-    done < <(awk -v id="$1" '$1 != id && $4 == "false" { print $1, $3 }' <<<"$members")
-  fi
+  mapfile -t others < <(awk -v id="$1" '$1 != id && $4 == "false" { print $3 }' <<<"$members")
+  hand_over_lead "$address" "${others[@]}" || true
   retry 60 2 change_members remove "{\"ID\": \"$1\"}" || die "etcd does not remove the member $1: $refusal" \
     "another member is down" "ha etcd status; then pulumi up again"
   members=$(member_list "$contact")

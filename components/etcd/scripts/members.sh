@@ -49,6 +49,18 @@ member_healthy() {
   etcd_call "$1" kv/range '{"key": "aGVhbHRo"}' >/dev/null
 }
 
+# hand_over_lead ADDRESS OTHER...: if this member is the leader, transfers the leadership to the first healthy one of the others; fails if none
+# takes it. The end of a leader would stop writes until an election, for a second.
+hand_over_lead() {
+  local other id
+  etcd_call "$1" maintenance/status '{}' | jq -ne 'input | .leader == .header.member_id' >/dev/null || return 0
+  for other in "${@:2}"; do
+    member_healthy "$other" && id=$(etcd_call "$other" maintenance/status '{}' | jq .header.member_id) || continue
+    ! etcd_call "$1" maintenance/transfer-leadership "{\"targetID\": $id}" >&2 || return 0
+  done
+  return 1
+}
+
 # member_may_go: ends with an error if this host's member has not left its cluster, and the cluster goes on.
 member_may_go() {
   ! member_is_needed || die "this host was not wiped, as its member still votes in etcd" \

@@ -9,14 +9,17 @@ describe("members of etcd whose hosts have left the config", () => {
   });
 
   /** Removes what is not in the config from the members e1, e2 and e3. Prints the calls that change members. */
-  const leave = (config: string, healthy: string) =>
+  const leave = (config: string, healthy: string, leader = 1) =>
     host.run(
       {
         phase: `
           retry() { shift 2; "$@"; }
           member_list() { cat /var/members; }
           member_healthy() { [[ ",${healthy}," = *",$1,"* ]]; }
-          etcd_call() { echo '{"leader": "1"}'; }
+          etcd_call() {
+            [ "$2" != maintenance/transfer-leadership ] || echo "lead of $1 $3" >>/var/changes
+            echo "{\\"leader\\": \\"${leader}\\", \\"header\\": {\\"member_id\\": \\"\${1##*.}\\"}}"
+          }
           change_members() { echo "$*" >>/var/changes; sed -i "/^$(jq -r .ID <<<"$2") /d" /var/members; }
           declare -A removed=()
           unreachable=()
@@ -34,6 +37,20 @@ describe("members of etcd whose hosts have left the config", () => {
     assert.deepEqual(host.read("/var/changes").trim().split("\n"), [
       'remove {"ID": "3"}',
       'remove {"ID": "2"}',
+    ]);
+  });
+
+  it("hand their leadership to a healthy member before", async () => {
+    host.write("/var/members", [1, 2, 3, 4].map((n) => `${n} e${n} 192.0.2.${n} false true\n`).join(""));
+    const { status, stderr } = await leave(
+      "192.0.2.1,192.0.2.2,192.0.2.3",
+      "192.0.2.2,192.0.2.3,192.0.2.4",
+      4,
+    );
+    assert.equal(status, 0, stderr);
+    assert.deepEqual(host.read("/var/changes").trim().split("\n"), [
+      'lead of 192.0.2.4 {"targetID": "2"}',
+      'remove {"ID": "4"}',
     ]);
   });
 

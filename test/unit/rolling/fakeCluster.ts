@@ -56,15 +56,18 @@ export class FakeCluster {
       return JSON.stringify([{ Status: { header, leader: this.leader, version: "3.6.14", dbSize: 1 } }]);
     }
     const found =
-      /(?:sh (drain|uncordon) .*node='?([\w,]+)|(move-leader) (\w+)|sh (hand_over|reboot|change_\w+|publish)|systemctl (reboot)|backup (take))/.exec(
+      /(?:sh (drain|uncordon) .*node='?([\w,]+)|(hand_over_lead) \S+ ([\d.]+)|sh (hand_over|reboot|change_\w+|publish)|systemctl (reboot)|backup (take))/.exec(
         command,
       );
     if (!found) return "";
     const words = found.slice(1).filter(Boolean);
+    if (words[0] === "hand_over_lead") {
+      this.leader = 1 + this.hosts.members.findIndex(({ host }) => host.address === words[1]);
+      words.splice(0, 2, "move-leader", String(this.leader));
+    }
     const change = `${name}: ${words.join(" ")}`;
     this.changes.push(change);
     this.onChange(change);
-    if (words[0] === "move-leader") this.leader = Number(words[1]);
     if (words[0] !== "reboot") return "";
     this.boots.set(name, (this.boots.get(name) ?? 0) + 1);
     throw new RemoteError(name, undefined, "");
