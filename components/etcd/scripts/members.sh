@@ -55,7 +55,8 @@ hand_over_lead() {
   local other id
   etcd_call "$1" maintenance/status '{}' | jq -ne 'input | .leader == .header.member_id' >/dev/null || return 0
   for other in "${@:2}"; do
-    member_healthy "$other" && id=$(etcd_call "$other" maintenance/status '{}' | jq .header.member_id) || continue
+    member_healthy "$other" || continue
+    id=$(etcd_call "$other" maintenance/status '{}' | jq .header.member_id) || continue
     ! etcd_call "$1" maintenance/transfer-leadership "{\"targetID\": $id}" >&2 || return 0
   done
   return 1

@@ -1,4 +1,4 @@
-import { deepEqual, equal } from "node:assert/strict";
+import { deepEqual, match, equal } from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
@@ -43,6 +43,10 @@ for (const [file, name, profile, topology, counts] of STACKS) {
         spec.warnings.map(({ path }) => path),
         tried,
       );
+    });
+
+    it("pins its version of Kubernetes", () => {
+      match(readFileSync(join(ROOT, file), "utf8"), /^ {4}kubernetesVersion: "?\d+\.\d+\.\d+/m);
     });
 
     it("pins host keys that have no private half", () => {

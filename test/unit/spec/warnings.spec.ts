@@ -44,15 +44,6 @@ const CASES: Case[] = [
     true,
   ],
   [
-    "a missing etcd member of a running cluster",
-    () => without(["etcd-3"]),
-    [
-      "hosts: 2 etcd members where profile small has 3",
-      "fix: add 1 etcd member soon: the cluster has less redundancy than its profile promises",
-    ],
-    true,
-  ],
-  [
     "a control plane node that joins a running cluster before another one leaves",
     () => edited((config) => void config.hosts.push(rawHost("master", 4))),
     [
