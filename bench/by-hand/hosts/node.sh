@@ -48,7 +48,7 @@ join() {
   for try in 1 2 3; do
     if kubeadm join --config "$config" >"$HERE/join.log" 2>&1; then
       rm -rf /run/ha-kubernetes-join
-      [ ! -e /etc/kubernetes/ha ] || systemctl enable --quiet --now kubelet-serving-approver
+      [ ! -e /etc/kubernetes/ha ] || master_joined
       return
     fi
     echo "try $try: $(tail -n 2 "$HERE/join.log" | tr '\n' ' ')" >&2
@@ -56,6 +56,17 @@ join() {
     [ ! -e /etc/kubernetes/kubelet.conf ] || return 1
   done
   return 1
+}
+
+# master_joined: as master_join of the package, restarts a kubelet that would announce its static pods only after a minute.
+master_joined() {
+  local try
+  systemctl enable --quiet --now kubelet-serving-approver
+  for try in 1 2 3; do
+    ! kubectl -n kube-system get pods kube-{apiserver,controller-manager,scheduler}-"$HOSTNAME" >/dev/null 2>&1 || return 0
+    sleep 1
+  done
+  systemctl restart kubelet
 }
 
 # wake_kubelet ADDRESS: the package does the same on a master that joins, see wake_kubelet in components/controlplane/scripts/kubeadm.sh.

@@ -13,7 +13,7 @@ void LocalWorkspace.createOrSelectStack({
   program: () => Promise.resolve(program("inline", config["ha-kubernetes:cluster"], key)),
 })
   .then((stack) => stack.up())
-  .catch((error: unknown) => process.stderr.write(`${String(error)}\n`))
+  .catch(() => undefined)
   .then(() => {
     process.stdout.write("ended\n");
     process.stdin.resume();
