@@ -46,7 +46,7 @@ def app: .metadata.labels["k8s-app"] // .metadata.ownerReferences[0].name // .me
           | "suspect \(.metadata.namespace)|\(.metadata.name)|\(.spec.nodeName // "no node")|\($container.name // "")|\($words)"))'
 
 phase_network() {
-  local state="" line progress=$SECONDS start=$SECONDS pause=0.5
+  local state="" line progress=$SECONDS start=$SECONDS
   local -A reached=()
   while :; do
     if state=$(network_state 2>"$LOG_DIR/pod-network"); then
@@ -60,9 +60,8 @@ phase_network() {
     fi
     [ $((SECONDS - progress)) -lt "${param[stall]}" ] || network_failed "$state" "has made no progress for ${param[stall]} s"
     [ $((SECONDS - start)) -lt "${param[deadline]}" ] || network_failed "$state" "is not up after ${param[deadline]} s"
-    # A network that starts well does so within half a minute; after that the requests would only take processor time from it.
-    [ $((SECONDS - start)) -lt 30 ] || pause=3
-    sleep "$pause"
+    # A look takes half a second of CPU time from a control plane that is still starting.
+    sleep 2
   done
 }
 

@@ -175,17 +175,15 @@ boot_time() {
 # put_file PATH MODE: writes standard input to a file. A killed run leaves the old file, never a part of the new one. In a role's
 # script the wipe takes the change back (originals.sh), as does a failed trial (trial.sh).
 put_file() {
-  local new
+  local new=${1%/*}/.new.$BASHPID
   ! defined keep_original || keep_original "$1"
-  mkdir -p "${1%/*}"
-  new=$(mktemp "${1%/*}/.new.XXXXXX")
+  [ -d "${1%/*}" ] || mkdir -p "${1%/*}"
   # On a full disk the partial file would take the last space.
-  cat >"$new" || {
+  install -m "$2" /dev/stdin "$new" || {
     rm -f "$new"
     return 1
   }
-  chmod "$2" "$new"
-  if cmp -s "$new" "$1" && [ "$(stat -c %a "$1")" = "${2#0}" ]; then
+  if [ -e "$1" ] && cmp -s "$new" "$1" && [ "$(stat -c %a "$1")" = "${2#0}" ]; then
     rm -f "$new"
   else
     ! defined keep_before || keep_before "$1"
@@ -272,10 +270,11 @@ inputs_changed() {
 # start_unit UNIT FILE...: enables a unit, and restarts it if it does not run or one of its files has changed since its last start. The files
 # are noted after the restart, so that the next run repeats a restart that was killed.
 start_unit() {
-  local unit=$1
-  # Without --no-reload systemd would read all units twice, for 0.3 s of processor time each.
+  local unit=$1 loaded
+  # A reload reads all units, for 0.3 s of CPU time. One that is not in memory is read at its start.
+  loaded=$(systemctl list-units --all --no-legend "${unit%.*}.*") || loaded=unknown
   systemctl enable --quiet --no-reload "$unit"
-  systemctl daemon-reload
+  [ -z "$loaded" ] || systemctl daemon-reload
   if [ "$(cat "$STATE_DIR/applied/$unit" 2>/dev/null)" != "$(files_sum "${@:2}")" ] || ! systemctl is-active --quiet "$unit"; then
     systemctl restart "$unit" || die "the service $unit does not start: $(why_not "$unit")" \
       "that error" "on the host: journalctl -u $unit -n 50"

@@ -24,8 +24,9 @@ node_images() {
 # wanted IMAGES: true if this role needs one of these images. A name without a tag in its list stands for any tag.
 wanted() {
   local image
+  [ -n "${role_images:-}" ] || role_images=$'\n'$(embedded images)$'\n'
   for image in $1; do
-    embedded images | grep -qxF -e "$image" -e "${image%:*}" && return
+    [[ $role_images != *$'\n'"$image"$'\n'* && $role_images != *$'\n'"${image%:*}"$'\n'* ]] || return 0
   done
   return 1
 }

@@ -34,7 +34,7 @@ node_no_swap() {
   if grep -qE '^[^#].*\sswap\s' /etc/fstab; then
     sed -E 's/^([^#].*\sswap\s.*)$/#\1 # off for Kubernetes/' /etc/fstab | put_file /etc/fstab 0644
   fi
-  systemctl mask --quiet swap.target
+  systemctl mask --quiet --no-reload swap.target
 }
 
 # node_time: starts systemd's time service, unless another one runs.

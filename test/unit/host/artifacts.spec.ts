@@ -122,6 +122,12 @@ describe("artifacts.sh", () => {
       });
   });
 
+  it("downloads a cached file again that was damaged since its check", async () => {
+    const list = `program some/program ${sha256(PROGRAM)}`;
+    await done(`fetch_artifact program; : >/var/cache/ha-kubernetes/${sha256(PROGRAM)}; ${install}`, list);
+    assert.equal(host.read("/var/bin/program"), PROGRAM);
+  });
+
   it("downloads an installed program only once", async () => {
     const list = `program some/program ${sha256(PROGRAM)}`;
     await done(install, list);

@@ -212,6 +212,16 @@ describe("lib.sh", () => {
       assert.equal(restarts(), 3);
     });
 
+    it("reloads systemd only for a unit that it has in memory", async () => {
+      const reloads = () => host.calls("systemctl").filter((call) => call === "daemon-reload").length;
+      host.fake("systemctl");
+      await log(start);
+      assert.equal(reloads(), 0);
+      host.fake("systemctl", '[ $1 != list-units ] || echo "some.service not-found inactive dead"');
+      await log(start);
+      assert.equal(reloads(), 1);
+    });
+
     it("restarts it again after a failed restart, and reports the error in its journal", async () => {
       host.fake("systemctl", "[ $1 != restart ]");
       host.fake("journalctl", "echo starting; echo 'Error: port taken'; echo bye");

@@ -39,7 +39,7 @@ describe("scripts of a node", () => {
     const off = " # off for Kubernetes";
     const [root, comment, partition, file] = lines;
     assert.equal(host.read("/var/new"), `${root}\n${comment}\n#${partition}${off}\n#${file}${off}\n`);
-    assert.deepEqual(host.calls("systemctl"), ["mask --quiet swap.target"]);
+    assert.deepEqual(host.calls("systemctl"), ["mask --quiet --no-reload swap.target"]);
   });
 
   it("do not write an fstab without swap", async () => {
