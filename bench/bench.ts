@@ -49,7 +49,9 @@ const program = new Command("bench")
   )
   .enablePositionalOptions()
   .option("--runs <n>", "runs of each variant", count, 3)
-  .option("--add-on-runs <n>", "fewer runs of the variant services, which takes longest", count)
+  .option("--add-on-runs <n>", "fewer runs of the variant services, which takes longest", (text) =>
+    text === "0" ? 0 : count(text),
+  )
   .addOption(
     new Option("--variant <variant>", "variant to measure").choices(["all", ...VARIANTS]).default("all"),
   )
