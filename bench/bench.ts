@@ -17,8 +17,8 @@ import { exchangeReport, KINDS, type Exchange, type Kind } from "./hosts/figures
 import { measureUpgrade, upgradeReport } from "./upgrade";
 import { measureScale, scaleReport, type ScaleRun } from "./scale/scale";
 
-/** Minutes for one run of all variants, after which the benchmark is stopped; on 2 processors a run takes about 10. */
-const MINUTES_PER_RUN = 25;
+/** Minutes for one run of all variants, after which the benchmark is stopped; on 2 processors a run takes about 18. */
+const MINUTES_PER_RUN = 40;
 
 const VARIANTS = ["up", "by-hand", "services"] as const;
 
