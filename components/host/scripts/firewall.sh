@@ -13,8 +13,7 @@ host_firewall() {
   embedded firewall.service | put_file "$FIREWALL_UNIT" 0644
   start_unit "$OWN-firewall.service" "$FIREWALL_UNIT" "$FIREWALL_RULES"
   # The link by which nftables.service starts it counts only after a reload.
-  [[ $(systemctl show --value -p WantedBy "$OWN-firewall.service") == *nftables* ]] || ! systemctl is-enabled --quiet nftables.service ||
-    systemctl daemon-reload
+  [[ $(systemctl show --value -p WantedBy "$OWN-firewall.service") == *nftables* ]] || systemctl daemon-reload
 }
 
 host_firewall_packages() {
