@@ -1,10 +1,8 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { cpus } from "node:os";
-import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { haCommand } from "../lab/hostCommands";
 import type { Lab } from "../lab/lab";
+import { outcomeOf } from "../lab/run";
 import type { CpuMeter } from "./cpuTime";
 
 /** Seconds for which the cluster is left alone: two rounds of Prometheus' scrapes. */
@@ -20,12 +18,6 @@ export async function idleLoad(cpuMeter: CpuMeter): Promise<number> {
 /** Runs `ha health`. @throws if it reports something broken; the lab always gets a warning, for its backup */
 export async function requireHealth(lab: Lab): Promise<void> {
   const { command, args, options } = await haCommand(lab, "health");
-  const child = spawn(command, args, { ...options, stdio: ["ignore", "pipe", "pipe"] });
-  const [findings, progress] = await Promise.all([
-    text(child.stdout),
-    text(child.stderr),
-    once(child, "close"),
-  ]);
-  if (child.exitCode !== 0 && child.exitCode !== 1)
-    throw new Error(`ha health failed:\n${progress}${findings}`);
+  const { code, stdout, stderr } = await outcomeOf(command, args, options);
+  if (code > 1) throw new Error(`ha health failed:\n${stderr}${stdout}`);
 }

@@ -16,6 +16,8 @@ readonly PROGRAMS=(
 # Tools of the lab that they ask for, by lab/tools/build.sh's names.
 readonly TOOLS=(kubernetes etcd containerd prometheus alertmanager opentelemetry-collector)
 export PATH=$PATH:/usr/sbin:/sbin
+# The tests start kubectl thousands of times; components/host/goSettings.ts has the reason.
+export GOGC=400
 
 main() {
   local began=$SECONDS

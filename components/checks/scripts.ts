@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { DIRECT_SCRIPT } from "../host/directScript";
+import { LESS_GARBAGE_COLLECTION } from "../host/goSettings";
 import { QUORUM_SCRIPT } from "../host/quorumScript";
 import { shellQuote } from "../host/quote";
 import { shellFile } from "../host/script";
@@ -29,5 +30,6 @@ export const CHECK_VARIABLES = {
  */
 export function standaloneChecks(): string {
   const variables = Object.entries(CHECK_VARIABLES).map(([name, value]) => `${name}=${shellQuote(value)}`);
-  return [...variables, ...[pathOf("workloads.sh"), ...CHECK_SCRIPTS].map(shellFile)].join("\n");
+  const shell = [pathOf("workloads.sh"), ...CHECK_SCRIPTS].map(shellFile);
+  return [LESS_GARBAGE_COLLECTION, ...variables, ...shell].join("\n");
 }

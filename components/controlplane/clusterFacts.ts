@@ -1,9 +1,8 @@
 import { join } from "node:path";
-import { MEMBERS_SCRIPT } from "../etcd/config";
 import { shellQuote } from "../host";
 import { DRAIN_SCRIPT } from "../node/scripts";
 import { askMaster } from "../rolling/askMaster";
-import { VOTERS_SCRIPT } from "../rolling/facts";
+import { MEMBERS_SCRIPT, VOTERS_SCRIPT } from "../rolling/facts";
 import type { HostSpec } from "../spec/types";
 import type { Voter } from "./memberSteps";
 

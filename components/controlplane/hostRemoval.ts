@@ -1,12 +1,12 @@
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
-import { MEMBERS_SCRIPT } from "../etcd/config";
 import { LIBRARY, RemoteHost, RoleScript, shellFile, type Resources } from "../host";
 import { DIRECT_SCRIPT } from "../host/directScript";
 import { QUORUM_SCRIPT } from "../host/quorumScript";
 import { DRAIN_SCRIPT } from "../node/scripts";
 import { fingerprint } from "../objects/fingerprint";
+import { MEMBERS_SCRIPT } from "../rolling/facts";
 import { guardOf } from "../rolling/lockOfUp";
 import { etcdHosts } from "../spec/hosts/etcdHosts";
 import { oldestMaster } from "../spec/hosts/origins";

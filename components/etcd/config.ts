@@ -7,9 +7,6 @@ import { ETCD_METRICS_PORT } from "../spec/wellKnown";
 /** Folder of the certificates on hosts with external etcd. */
 export const ETCD_PKI = "/etc/etcd/pki";
 
-/** Shell file that reads and changes the list of members; `quorum_without` needs QUORUM_SCRIPT. */
-export const MEMBERS_SCRIPT = join(__dirname, "scripts/members.sh");
-
 /** Shell files for hosts with a member of etcd, which restore it from a snapshot or copy its data from its peers. */
 export const MEMBER_SCRIPTS = [
   QUORUM_SCRIPT,

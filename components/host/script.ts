@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
+import { LESS_GARBAGE_COLLECTION } from "./goSettings";
 import { shellQuote } from "./quote";
 import { withoutHeader } from "./shellHeader";
 
@@ -36,6 +37,7 @@ export function renderScript(parts: ScriptParts): string {
     `# Role "${parts.role}" of ha-kubernetes. Generated: a change belongs in the package, not here.`,
     "set -Eeuo pipefail",
     "umask 022",
+    LESS_GARBAGE_COLLECTION,
     variables.join("\n"),
     `embedded() {\n  case "$1" in\n${files.join("\n")}\n  *) return 1 ;;\n  esac\n}`,
     ...parts.shell.map(withoutHeader),

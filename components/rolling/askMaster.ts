@@ -1,6 +1,7 @@
 import { Writable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { seenIn } from "../host/advisedError";
+import { LESS_GARBAGE_COLLECTION } from "../host/goSettings";
 import { Remote } from "../host/remote";
 import { shellFile } from "../host/script";
 import type { HostSpec } from "../spec/types";
@@ -15,6 +16,11 @@ export interface Question {
   readonly call: string;
   /** Seconds after which the lines so far have to do. */
   readonly seconds: number;
+}
+
+/** Standard input for `bash` that makes a call with the functions of these shell files. */
+export function scriptOf(shell: readonly string[], call: string): string {
+  return [LESS_GARBAGE_COLLECTION, ...shell.map(shellFile), `${call}\n`].join("\n");
 }
 
 /**
@@ -37,7 +43,7 @@ export async function askMaster(
   const remotes: Remote[] = [];
   const read = async (): Promise<void> => {
     const master = await answeringMaster(masters, await key, remotes);
-    await master.run("bash", { input: [...shell.map(shellFile), `${call}\n`].join("\n"), output });
+    await master.run("bash", { input: scriptOf(shell, call), output });
   };
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<never>((_, reject) => {

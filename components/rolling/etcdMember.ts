@@ -1,11 +1,8 @@
-import { join } from "node:path";
 import { shellQuote } from "../host/quote";
 import type { Remote } from "../host/remote";
-import { shellFile } from "../host/script";
+import { scriptOf } from "./askMaster";
+import { MEMBERS_SCRIPT } from "./facts";
 import type { Reporter } from "./reporter";
-
-/** Shell file with `hand_over_lead`. It is sent along, as a host's own script may be of an earlier release. */
-const MEMBERS_SCRIPT = join(__dirname, "../etcd/scripts/members.sh");
 
 const MIB = 2 ** 20;
 
@@ -75,9 +72,9 @@ export function leads(member: Remote): Promise<boolean> {
 /** Transfers the leadership to another member, if this one has it. */
 export async function moveLead(from: Remote, to: Remote, progress: Reporter): Promise<void> {
   if (!(await leads(from))) return;
-  const call = `eval "$(cat)"; hand_over_lead ${from.host.address} ${to.host.address}`;
+  const call = `hand_over_lead ${from.host.address} ${to.host.address}`;
   await progress.stage(`transfer the leadership from ${from.host.name} to ${to.host.name}`, () =>
-    from.run(call, { input: shellFile(MEMBERS_SCRIPT) }),
+    from.run("bash", { input: scriptOf([MEMBERS_SCRIPT], call) }),
   );
 }
 

@@ -3,12 +3,16 @@ import { etcdHosts } from "../spec/hosts/etcdHosts";
 import type { ClusterSpec } from "../spec/types";
 import { askMaster } from "./askMaster";
 
+/** Shell file that reads and changes the list of etcd's members; `quorum_without` needs QUORUM_SCRIPT. */
+export const MEMBERS_SCRIPT = join(__dirname, "../etcd/scripts/members.sh");
+
 /** Shell file that prints the voting members of etcd. */
 export const VOTERS_SCRIPT = join(__dirname, "../etcd/scripts/voters.sh");
 
 /** With the functions by which `up` drains nodes, so that both judge alike. */
 const SHELL = [
-  ...["etcd/scripts/members.sh", "node/scripts/drain.sh", "controlplane/scripts/published.sh"].map((file) =>
+  MEMBERS_SCRIPT,
+  ...["node/scripts/drain.sh", "controlplane/scripts/published.sh"].map((file) =>
     join(__dirname, "..", file),
   ),
   VOTERS_SCRIPT,

@@ -9,7 +9,7 @@ import type { Reach } from "./hosts";
 import type { Reporter } from "./reporter";
 
 /** The locked file on each host, with a line about its holder. A boot deletes it. */
-const FILE = "/run/ha-kubernetes-rolling.lock";
+export const LOCK_FILE = "/run/ha-kubernetes-rolling.lock";
 
 /** Exit code of the command that takes a share, if another run has it. */
 const HELD = 75;
@@ -44,7 +44,7 @@ class Share {
     const input = new PassThrough();
     const signs = setInterval(() => input.write("\n"), LIFE.every * 1000).unref();
     const command =
-      `umask 077; exec 9>>${FILE}; flock -n 9 || { cat ${FILE} >&2; exit ${HELD}; }; echo ${shellQuote(holder)} >${FILE}; echo taken >&2; ` +
+      `umask 077; exec 9>>${LOCK_FILE}; flock -n 9 || { cat ${LOCK_FILE} >&2; exit ${HELD}; }; echo ${shellQuote(holder)} >${LOCK_FILE}; echo taken >&2; ` +
       `while read -r -t ${LIFE.within} _; do :; done`;
     return new Promise((resolve, reject) => {
       const onLine = (line: string): void => {

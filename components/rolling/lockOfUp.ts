@@ -75,14 +75,11 @@ export class LockOfUp implements PhaseGuard {
   }
 
   private take(): Promise<Lock> {
-    const { cluster, privateKey, onlyEtcd = false } = this.args;
     const { signal } = this.wanted;
     this.watch ??= setInterval(() => void this.releaseWithoutEngine(), WATCH_MS).unref();
-    this.held ??= plainKey(privateKey).then((sshPrivateKey) => {
-      const hosts = onlyEtcd ? cluster.hosts.etcd : allHosts(cluster);
-      const places = new Hosts({ topology: cluster.topology, hosts, sshPrivateKey });
-      return Lock.take(places, "pulumi up", { say: (line) => void pulumi.log.warn(line) }, signal);
-    });
+    this.held ??= hostsOf(this.args).then((hosts) =>
+      Lock.take(hosts, "pulumi up", { say: (line) => void pulumi.log.warn(line) }, signal),
+    );
     return this.held;
   }
 
@@ -103,6 +100,12 @@ export class LockOfUp implements PhaseGuard {
       () => undefined,
     );
   }
+}
+
+/** The hosts that the program has. */
+export async function hostsOf({ cluster, privateKey, onlyEtcd = false }: LockArgs): Promise<Hosts> {
+  const hosts = onlyEtcd ? cluster.hosts.etcd : allHosts(cluster);
+  return new Hosts({ topology: cluster.topology, hosts, sshPrivateKey: await plainKey(privateKey) });
 }
 
 /** Makes phases wait for the lock. A new cluster needs none, as `ha` can't know it yet. */

@@ -4,14 +4,12 @@ import * as random from "@pulumi/random";
 import { connectionTo, plainKey } from "../host/connection";
 import { fingerprint } from "../objects/fingerprint";
 import { oldestMaster } from "../spec/hosts/origins";
-import { allHosts } from "../spec/hosts/roles";
 import type { ClusterSpec, HostSpec } from "../spec/types";
 import { EngineReporter } from "./engineReporter";
 import { readFacts } from "./facts";
 import { GATE_SECONDS } from "./gate";
-import { Hosts } from "./hosts";
 import type { Lock } from "./lock";
-import { hooksOf, LockOfUp } from "./lockOfUp";
+import { hooksOf, hostsOf, LockOfUp } from "./lockOfUp";
 import { rollOut } from "./steps";
 import { survey } from "./survey";
 
@@ -99,12 +97,7 @@ export class RollingChange extends pulumi.ComponentResource {
     roles: readonly StagedGroup["role"][],
     lock: Lock,
   ): Promise<void> {
-    const key = plainKey(privateKey);
-    const hosts = new Hosts({
-      topology: cluster.topology,
-      hosts: onlyEtcd(groups) ? cluster.hosts.etcd : allHosts(cluster),
-      sshPrivateKey: await key,
-    });
+    const hosts = await hostsOf({ cluster, privateKey, onlyEtcd: onlyEtcd(groups) });
     const progress = new EngineReporter(this);
     const warn = (line: string): void => void pulumi.log.warn(line, this);
     const asked = hosts.all.filter(({ host }) => roles.some((role) => role === host.role));
@@ -116,7 +109,7 @@ export class RollingChange extends pulumi.ComponentResource {
         lock,
         surveys,
         drainSeconds: cluster.upgrade?.drainSeconds,
-        readFacts: (what) => readFacts(cluster, key, what),
+        readFacts: (what) => readFacts(cluster, plainKey(privateKey), what),
       });
     } finally {
       hosts.close();

@@ -16,6 +16,7 @@ set -euo pipefail
 # Reads the lists of nodes, pods and events, and prints lines "KIND TEXT":
 #
 #   waits NODE            this node has no network yet
+#   unready NODE          and it is not Ready
 #   old NODE VERSION      this node runs an older version of the network
 #   reached STATE         a state of a pod; one that was not seen before is progress, those of a crash loop repeat
 #   pulls POD             the kubelet is pulling an image for this pod
@@ -34,6 +35,7 @@ def app: .metadata.labels["k8s-app"] // .metadata.ownerReferences[0].name // .me
     or ($dead != [] and any(.status.containerStatuses[]?; .state.running))).spec.nodeName)) as $served
 | ($all | map(select(.metadata.name | IN($nodes | split(",")[])) | select(condition == "False" or (condition == "True" and $set != "" and (.metadata.name | IN($served[]) | not))).metadata.name)) as $waiting
 | ($waiting[] | "waits \(.)"),
+  ($all[] | select(condition == "False").metadata.name | select(IN($waiting[])) | "unready \(.)"),
   ($pods[] | select(app == $set and older) | "old \(.spec.nodeName) \(older)"),
   ($pods | sort_by(app as $app | $apps | split(",") | index($app))[]
     | "reached \(app) \(.spec.nodeName) \(condition) \(containers | map(.state | keys[0]))",
@@ -60,9 +62,17 @@ phase_network() {
     fi
     [ $((SECONDS - progress)) -lt "${param[stall]}" ] || network_failed "$state" "has made no progress for ${param[stall]} s"
     [ $((SECONDS - start)) -lt "${param[deadline]}" ] || network_failed "$state" "is not up after ${param[deadline]} s"
-    # A look takes half a second of CPU time from a control plane that is still starting.
-    sleep 2
+    network_pause "$state"
   done
+}
+
+# network_pause STATE: waits until another look is worth its half second of CPU time, which a starting control plane needs. While a node is not
+# Ready, a watch on that node does.
+network_pause() {
+  local node from=$SECONDS
+  node=$(sed -n '/^unready /{s///p;q}' <<<"$1")
+  [ -z "$node" ] || ! network_kubectl wait --for=condition=Ready "node/$node" --timeout="$((param[stall] / 12))s" >/dev/null 2>&1 || return 0
+  [ $((SECONDS - from)) -ge 2 ] || sleep 2
 }
 
 # network_state: prints the lines of NETWORK_STATE. Raw requests save kubectl the decoding of the objects.

@@ -5,8 +5,6 @@ set -euo pipefail
 # Downloads and installs pinned programs. The embedded file "artifacts" has a line "NAME PATH SHA256 [MEMBER...]" for each; with "-" as
 # SHA256 the sum is in the bundle's manifest. The manifest has lines "SHA256 PATH [IMAGE...]", and its own sum is MANIFEST_SHA256.
 readonly CACHE=/var/cache/ha-kubernetes
-# An empty file for each checksum that was found right since the boot.
-readonly CHECKED=/run/ha-kubernetes-cache/checked
 
 # fetch_manifest: downloads the manifest, if the artifacts come from a bundle.
 fetch_manifest() {
@@ -32,9 +30,9 @@ file_sum() {
 
 # download PATH SHA256: downloads a file, unless the cache has it, and prints its path in the cache. Ends with an error if its sum differs.
 download() {
-  local file="$CACHE/$2" checked=$CHECKED/$2 sum
-  # A cached file is checked again after a boot: a loss of power may have cut it off.
-  if [ ! -e "$file" ] || { [ ! "$checked" -nt "$file" ] && [ "$(file_sum "$file")" != "$2" ]; }; then
+  local file="$CACHE/$2" sum
+  # A cached file is checked too: a loss of power may have cut it off.
+  if [ ! -e "$file" ] || [ "$(file_sum "$file")" != "$2" ]; then
     rm -f "$file"
     mkdir -p "$CACHE"
     patiently download_patience download_failed "$ARTIFACT_BASE/$1" fetch_url "$ARTIFACT_BASE/$1" "$file.part"
@@ -46,8 +44,6 @@ download() {
     fi
     mv -f "$file.part" "$file"
   fi
-  [ -d "$CHECKED" ] || mkdir -p "$CHECKED"
-  : >"$checked"
   echo "$file"
 }
 

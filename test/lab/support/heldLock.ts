@@ -1,9 +1,8 @@
 import { strict as assert } from "node:assert";
+import { LOCK_FILE as LOCK } from "../../../components/rolling/lock";
 import { afterSaying, disturbedUp } from "./killedUp";
 import { runOn } from "./lab";
 import { eventually } from "./timeouts";
-
-const LOCK = "/run/ha-kubernetes-rolling.lock";
 
 /** Runs an `up` while another run has the lock on this host, until `meanwhile` is done. Fails unless `up` waits, takes the lock and frees it. */
 export async function upBehindLock(host: string, meanwhile: () => Promise<void>): Promise<void> {

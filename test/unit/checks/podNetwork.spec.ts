@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { setTimeout as sleep } from "node:timers/promises";
 import { networkParameters } from "../../../components/checks/parameters";
 import { parseCluster } from "../../../components/spec/parse";
 import { TestCluster } from "../controlplane/testCluster";
@@ -53,7 +54,7 @@ describe("the wait for the pod network, with a real API server", () => {
     );
     return cluster.host.run(
       {
-        phase: `network_kubectl() { if [ "$1" = logs ]; then cat "/var/log/$5"; else ${cluster.api.kubectl("admin")} "$@"; fi; }
+        phase: `network_kubectl() { echo "$*" >>/var/log/requests; if [ "$1" = logs ]; then cat "/var/log/$5"; else ${cluster.api.kubectl("admin")} "$@"; fi; }
           phase_network`,
         shell: ["checks/scripts/pod-network.sh"],
       },
@@ -87,6 +88,16 @@ describe("the wait for the pod network, with a real API server", () => {
     assert.match(await failure("version=3.31.8"), /on w1: it still runs 3\.31\.7, not 3\.31\.8/);
     addPod("tigera-operator", "w2", waiting("ImagePullBackOff", "not found"));
     assert.match(await failure("version=3.31.8"), /on w1: pod tigera-operator-w2 .*not found/);
+  });
+
+  it("watches a node that is not Ready, instead of reading all nodes and pods again and again", async () => {
+    cluster.add("w1", "False");
+    addPod("calico-node", "w1", RUNNING, true);
+    const waited = wait("stall=720");
+    await sleep(7000);
+    cluster.setStatus("node/w1", { conditions: [{ type: "Ready", status: "True" }] });
+    assert.equal((await waited).status, 0);
+    assert(cluster.host.read("/var/log/requests").split("/api/v1/nodes").length - 1 <= 2);
   });
 
   it("accepts a network that the operator has upgraded by hand", async () => {

@@ -20,7 +20,12 @@ export class FakeCluster {
     readonly down: string[] = [],
   ) {
     this.hosts = new Hosts(reach);
-    for (const remote of this.hosts.all) remote.run = (command) => this.answer(remote, command);
+    for (const remote of this.hosts.all)
+      remote.run = (command, options) =>
+        this.answer(
+          remote,
+          command === "bash" ? (options?.input as string).trim().split("\n").at(-1)! : command,
+        );
   }
 
   get run(): Run {
