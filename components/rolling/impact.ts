@@ -21,7 +21,7 @@ export function impactOf(
       ...(masters.includes(host)
         ? (["kube-apiserver", "kube-controller-manager", "kube-scheduler"] as const)
         : []),
-      ...(etcd.includes(host) ? [] : (["kubelet", "containerd"] as const)),
+      ...(etcd.includes(host) ? [] : (["kubelet", "containerd", "kube-proxy"] as const)),
     ];
     return has.filter((program) => programs.includes(program));
   };

@@ -74,10 +74,12 @@ export const SETTINGS: readonly Setting[] = [
     "endpoint.port",
     (c) => String(c.endpoint.port),
   ]),
-  setting("loadBalancer.mode", "never", "the API would have to move at once", [
+  setting(
     "loadBalancer.mode",
-    (c) => c.loadBalancer.mode,
-  ]),
+    "never",
+    "every node's kubeconfig has the endpoint, which can't be at both at once",
+    ["loadBalancer.mode", (c) => c.loadBalancer.mode],
+  ),
   setting("loadBalancer", "by up", "the load balancers take it one after the other"),
   setting("network.cni", "never", "all pods would have to change networks at once", [
     "network.cni",
@@ -97,8 +99,8 @@ export const SETTINGS: readonly Setting[] = [
   ]),
   setting(
     "network.proxyMode",
-    "never",
-    "kube-proxy and the pod network would have to change their rules on all nodes at once",
+    "by up",
+    "kube-proxy restarts in turn; meanwhile new connections to Services fail on that node",
     ["network.proxyMode", (c) => c.network.proxyMode],
   ),
   setting(
@@ -185,7 +187,10 @@ export const SETTINGS: readonly Setting[] = [
   setting("hosts[].rack, zone", "on new hosts", "a node keeps those that it joined with"),
   setting("hosts[].labels, taints", "by up", "no kubelet restarts for them"),
   ...CA_NAMES.map((ca) =>
-    setting(caPath(ca), "never", "`up` can't rotate a CA yet", [ca, (c) => c.caFingerprints[caPath(ca)]]),
+    setting(caPath(ca), "never", "kubeadm can't replace a CA, which every node and pod trusts", [
+      ca,
+      (c) => c.caFingerprints[caPath(ca)],
+    ]),
   ),
 ];
 

@@ -12,6 +12,7 @@ export type Program =
   | "kube-apiserver"
   | "kube-controller-manager"
   | "kube-scheduler"
+  | "kube-proxy"
   | "kubelet"
   | "containerd";
 
@@ -38,6 +39,7 @@ const OF_SETTINGS: Partial<Record<SettingKey, readonly Program[]>> = {
   "controlPlane.nodeMonitorGraceSeconds": ["kube-controller-manager"],
   "controlPlane.controllerManagerArgs": ["kube-controller-manager"],
   "controlPlane.schedulerArgs": ["kube-scheduler"],
+  "network.proxyMode": ["kube-proxy"],
   "node.maxPods": ["kubelet"],
   kubelet: ["kubelet"],
   "kubelet.systemReserved": ["kubelet"],

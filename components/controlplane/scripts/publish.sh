@@ -14,9 +14,11 @@ phase_publish() {
   [ "$(published_version)" = "$KUBERNETES_VERSION" ] || note_upgrade '"true"'
   step "upload" kubeadm_phase kubeadm upload-config all --config "$config"
   upgrading=$(own_kubectl -n kube-system get configmap ha-kubernetes -o 'jsonpath={.data.upgrading}')
-  [ -n "$upgrading" ] || return 0
-  step "add-ons" upgrade_add_ons
-  note_upgrade null
+  if [ -n "$upgrading" ]; then
+    step "add-ons" upgrade_add_ons
+    note_upgrade null
+  fi
+  step "proxy mode" change_proxy_mode
 }
 
 note_upgrade() {
@@ -40,7 +42,6 @@ upgrade_add_ons() {
     [[ $attempt_output != *"have not been upgraded"* ]] || die "kubeadm does not upgrade the add-ons: $(tail -n 1 <<<"$attempt_output" | cut -c1-300)" \
       "a control plane node that is not in the config runs another version" "kubectl get nodes; remove it, then pulumi up again"
   done
-  # One at a time, kube-proxy would take longer on a large cluster than the checks wait. Its rules stay while it restarts.
-  [[ $present != *kube-proxy* ]] ||
-    own_kubectl -n kube-system patch daemonset kube-proxy -p '{"spec": {"updateStrategy": {"rollingUpdate": {"maxUnavailable": "10%"}}}}'
+  # Its rules stay while it restarts.
+  [[ $present != *kube-proxy* ]] || proxy_kubectl patch daemonset kube-proxy -p "$PROXY_BATCHES"
 }

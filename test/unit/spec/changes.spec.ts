@@ -68,12 +68,12 @@ describe("a config of a living cluster", () => {
   });
 
   it("is refused with all that it changes at once", () => {
-    const config = goodConfig({ network: { podCidr: "10.200.0.0/16", proxyMode: "nftables" } });
+    const config = goodConfig({ network: { podCidr: "10.200.0.0/16", dnsDomain: "other.local" } });
     deepEqual(
       problemsOf(config, { builtWith: of(goodConfig()) }).filter((line) => line !== CURE),
       [
         `network.podCidr: 10.200.0.0/16 was 10.244.0.0/16 ${refused}`,
-        `network.proxyMode: nftables was iptables ${refused}`,
+        `network.dnsDomain: other.local was cluster.local ${refused}`,
       ],
     );
   });

@@ -1,4 +1,6 @@
 import { strict as assert } from "node:assert";
+import { existsSync } from "node:fs";
+import { assertChecksPassed } from "../../support/checks";
 import { COMPACT_WITH_WORKER, MASTERS, withCluster } from "../../support/cluster";
 import { ha, startHa } from "../../support/ha";
 import { kubectl } from "../../support/kubectl";
@@ -53,6 +55,37 @@ describe("settings of a running cluster", () => {
     assert.equal(restarted.length, 1);
     assert.deepEqual((await kubeletConfig(restarted[0]!))["systemReserved"], { cpu: "50m", memory: "256Mi" });
     assert.equal(await cordoned(), "");
+  });
+
+  const proxyModes = (): Promise<string[]> =>
+    Promise.all(NODES.map((node) => runOn(node, "curl -fsS http://127.0.0.1:10249/proxyMode")));
+  const setProxyMode = (proxyMode: string): Promise<void> =>
+    editConfig((cluster) =>
+      Object.assign(cluster, {
+        controlPlane: {},
+        kubelet: {},
+        network: { ...(cluster["network"] as object), proxyMode },
+      }),
+    );
+
+  it("stop at the first kube-proxy that does not start, which goes back", async function () {
+    if (existsSync("/proc/net/ip_vs")) this.skip();
+    const pids = () => Promise.all(NODES.map((node) => runOn(node, "pgrep -x kube-proxy")));
+    const before = await pids();
+    await setProxyMode("ipvs");
+    const errors = await progress.stage("failing up", failingUp);
+    assert.match(errors, /kube-proxy exits in mode ipvs on \w+: .*ipvs.*mode iptables again/i);
+    assert.deepEqual(new Set(await proxyModes()), new Set(["iptables"]));
+    assert.equal((await pids()).filter((pid, i) => pid !== before[i]).length, 1);
+  });
+
+  it("change kube-proxy's mode, and leave none of its old rules", async () => {
+    await setProxyMode("nftables");
+    const before = await processesOn(...NODES);
+    assertChecksPassed(await up());
+    assert.deepEqual(new Set(await proxyModes()), new Set(["nftables"]));
+    assert.deepEqual(await processesOn(...NODES), before);
+    for (const node of NODES) assert.doesNotMatch(await runOn(node, "iptables-save -t nat"), /KUBE-SERVICES/);
   });
 
   it("reach all hosts: names, flags, audit rules, kubelet, etcd and the profile", async () => {
