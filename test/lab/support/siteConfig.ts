@@ -28,6 +28,6 @@ export async function useConfig(config: Config, more: object = {}): Promise<void
   await editConfig((cluster) => {
     for (const key of Object.keys(cluster))
       if (!OF_THE_LAB.includes(key)) Reflect.deleteProperty(cluster, key);
-    Object.assign(cluster, config, more);
+    Object.assign(cluster, { ...config, ...cluster }, more);
   });
 }
