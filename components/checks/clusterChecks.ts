@@ -30,7 +30,7 @@ function volumeParameters(storage: StorageSpec): { class: string; retains?: stri
 }
 
 /**
- * Checks the cluster from its oldest control plane node, after the build and after changes of the topology, a version or a service. The checks have a script
+ * Checks the cluster from its oldest control plane node, after the build and after changes of the topology, the network, a version or a service. The checks have a script
  * of their own, so that changing them runs no other phase on that node.
  */
 export class ClusterChecks extends pulumi.ComponentResource {
@@ -69,6 +69,7 @@ export class ClusterChecks extends pulumi.ComponentResource {
             backup,
             images,
             cluster.versions,
+            cluster.network,
             pageSamples(samples),
             samples.nginxImage,
           ]),

@@ -100,7 +100,7 @@ export const SETTINGS: readonly Setting[] = [
   setting(
     "network.proxyMode",
     "by up",
-    "kube-proxy restarts in turn; meanwhile new connections to Services fail on that node",
+    "kube-proxy restarts on one node, then on a tenth at a time, with [a pause for Services](../networks.md#kube-proxys-mode)",
     ["network.proxyMode", (c) => c.network.proxyMode],
   ),
   setting(

@@ -3,40 +3,48 @@
 set -euo pipefail
 
 # Brings kube-proxy to the config's mode, PROXY_MODE. The ConfigMap ha-kubernetes notes the last mode that the config asked for, so that a mode
-# which the operator has set by hand stays until the config changes. During a change the note is "from-MODE".
+# which the operator has set by hand stays until the config changes. During a change the note is "MODE EDITION" of the pods from before it.
 
 # One at a time, kube-proxy would take longer on a large cluster than the checks wait.
 readonly PROXY_BATCHES='{"spec": {"updateStrategy": {"rollingUpdate": {"maxUnavailable": "10%"}}}}'
-# Annotation of kube-proxy's pods. Another value replaces them, as they read their config only at their start.
-readonly PROXY_MARK=ha-kubernetes.io/mode
+# Annotation of kube-proxy's pods, a number; absent for 0. Another one replaces them, as they read their config only at their start.
+readonly PROXY_EDITION=ha-kubernetes.io/edition
 
 change_proxy_mode() {
-  local noted before words
+  local noted daemon_set before edition
   noted=$(proxy_kubectl get configmap ha-kubernetes -o 'jsonpath={.data.proxyMode}')
+  [ "$noted" != "$PROXY_MODE" ] || return 0
   # Earlier releases noted it on each node.
   [ -n "$noted" ] || noted=$(awk -F'\t' '$1 == "network.proxyMode" { print $2 }' "$STATE_DIR/built")
-  [ "$noted" != "$PROXY_MODE" ] || return 0
   # The operator may have replaced kube-proxy, as Cilium does.
-  [ -n "$(proxy_kubectl get daemonset kube-proxy --ignore-not-found -o name)" ] || return 0
-  before=${noted#from-}
-  if [ "$before" = "$noted" ]; then
+  daemon_set=$(proxy_kubectl get daemonset kube-proxy --ignore-not-found -o json)
+  if [ -n "$daemon_set" ] && [[ $noted == *" "* ]]; then
+    switch_proxy "${noted% *}" "${noted#* }"
+  elif [ -n "$daemon_set" ] && [ "$noted" != "$PROXY_MODE" ]; then
     before=$(proxy_config | sed -n 's/^mode: "*\([a-z]*\).*/\1/p')
-    if [ "${before:=iptables}" = "$PROXY_MODE" ]; then
-      note_proxy_mode "$PROXY_MODE"
-      return
+    edition=$(jq -r --arg key "$PROXY_EDITION" '.spec.template.metadata.annotations[$key] // 0' <<<"$daemon_set")
+    if [ "${before:=iptables}" != "$PROXY_MODE" ]; then
+      proxy_runs_everywhere
+      note_proxy_mode "$before $edition"
+      switch_proxy "$before" "$edition"
     fi
-    proxy_runs_everywhere
-    note_proxy_mode "from-$before"
-  fi
-  set_proxy_mode "$PROXY_MODE"
-  if ! words=$(await_proxy "$PROXY_MODE"); then
-    set_proxy_mode "$before"
-    await_proxy "$before" || die "$words; back in mode $before it does not run on all nodes either" "a node is down" "ha health, then pulumi up again"
-    note_proxy_mode "$before"
-    die "$words; all nodes run in mode $before again" "that node is down, or its kernel lacks the modules of that mode" \
-      "correct that or write network.proxyMode: $before, then pulumi up again"
   fi
   note_proxy_mode "$PROXY_MODE"
+}
+
+# switch_proxy MODE EDITION: goes from these pods to the config's mode. It goes back to them after a failure, or if the config was taken back.
+switch_proxy() {
+  local failure="" words
+  if [ "$1" != "$PROXY_MODE" ]; then
+    set_proxy_mode "$PROXY_MODE" $(($2 + 1))
+    ! failure=$(await_proxy "$PROXY_MODE" $(($2 + 1))) || return 0
+  fi
+  set_proxy_mode "$1" "$2"
+  words=$(await_proxy "$1" "$2") || die "${failure:+$failure; }$words" "a node is down" "ha health, then pulumi up again"
+  [ -n "$failure" ] || return 0
+  note_proxy_mode "$1"
+  die "$failure; all nodes run in mode $1 again" "that node is down, or its kernel lacks the modules of that mode" \
+    "correct that or write network.proxyMode: $1, then pulumi up again"
 }
 
 proxy_kubectl() {
@@ -61,20 +69,21 @@ no_proxy_is_missing() {
   proxy_kubectl get daemonset kube-proxy -o json | jq -e '(.status.numberUnavailable // 0) == 0' >/dev/null
 }
 
-# set_proxy_mode MODE: begins the rollout, with one node. kube-proxy has no probe, so a pod counts only when it has run for 10 s.
+# set_proxy_mode MODE EDITION: begins the rollout, with one node. kube-proxy has no probe, so a pod counts only when it has run for 10 s.
 set_proxy_mode() {
-  local config
+  local config edition="\"$2\""
+  [ "$2" -ne 0 ] || edition=null
   config=$(proxy_config | sed '/^mode:/d')
   proxy_kubectl patch configmap kube-proxy --type merge -p "$(jq -n --arg config "$config"$'\n'"mode: $1"$'\n' '{data: {"config.conf": $config}}')"
   proxy_kubectl patch daemonset kube-proxy -p "{\"spec\": {\"minReadySeconds\": 10, \"updateStrategy\": {\"rollingUpdate\": {\"maxUnavailable\": 1}},
-    \"template\": {\"metadata\": {\"annotations\": {\"$PROXY_MARK\": \"$1\"}}}}}"
+    \"template\": {\"metadata\": {\"annotations\": {\"$PROXY_EDITION\": $edition}}}}}"
 }
 
-# await_proxy MODE: waits for the rollout, and lets it go on in batches when it has passed the first node. Prints why it fails.
+# await_proxy MODE EDITION: waits for the rollout, and lets it go on in batches when it has passed the first node. Prints why it fails.
 await_proxy() {
   local state updated=0 now pod node since=$SECONDS
   while [ $((SECONDS - since)) -lt 120 ]; do
-    read -r state now pod node <<<"$(proxy_state "$1")"
+    read -r state now pod node <<<"$(proxy_state "$2")"
     case $state in
     done) return 0 ;;
     exits)
@@ -92,12 +101,12 @@ await_proxy() {
   return 1
 }
 
-# proxy_state MODE: prints "done", "rolls UPDATED" or "exits UPDATED POD NODE".
+# proxy_state EDITION: prints "done", "rolls UPDATED" or "exits UPDATED POD NODE".
 proxy_state() {
-  proxy_kubectl get daemonsets,pods --selector k8s-app=kube-proxy -o json | jq -r --arg mark "$PROXY_MARK" --arg mode "$1" '
+  proxy_kubectl get daemonsets,pods --selector k8s-app=kube-proxy -o json | jq -r --arg key "$PROXY_EDITION" --arg edition "$1" '
     (.items[] | select(.kind == "DaemonSet")) as {$metadata, $status}
     | (if $status.observedGeneration == $metadata.generation then $status.updatedNumberScheduled // 0 else 0 end) as $updated
-    | first(.items[] | select(.kind == "Pod" and .metadata.annotations[$mark] == $mode)
+    | first(.items[] | select(.kind == "Pod" and (.metadata.annotations[$key] // "0") == $edition)
         | select(any(.status.containerStatuses[]?.state; .waiting.reason == "CrashLoopBackOff" or .terminated.exitCode == 1))
         | "exits \($updated) \(.metadata.name) \(.spec.nodeName)")
       // if $updated == $status.desiredNumberScheduled and $updated == $status.numberAvailable then "done" else "rolls \($updated)" end'

@@ -36,6 +36,7 @@ stacked_begin() {
   local member=(--name "${param[host]}" --initial-cluster "${param[host]}=$peer" --initial-advertise-peer-urls "$peer")
   rm -rf "$data"/{member,restore-new}
   if [ -n "$snapshot" ]; then
+    default_gc
     # The revisions become higher than any that the workers' kubelets have seen, so that they end their watches and list all objects again.
     etcdutl snapshot restore "$snapshot" "${member[@]}" --data-dir "$data/restore-new" --bump-revision 1000000000 --mark-compacted
     mv "$data/restore-new/member" "$data/member"

@@ -114,7 +114,7 @@ phase_restore_save() {
   mkdir -p "$RESTORE_SCRATCH"
   cp -a --reflink=auto "$data" "$RESTORE_SCRATCH/member"
   # In a network namespace of its own, where its ports are free and it meets no peer.
-  unshare --net bash -c "$(declare -f scratch_save); scratch_save \"\$@\"" bash "$RESTORE_SCRATCH" "$RESTORE_COPY" \
+  unshare --net bash -c "$(declare -f scratch_save default_gc); scratch_save \"\$@\"" bash "$RESTORE_SCRATCH" "$RESTORE_COPY" \
     3>&- 4>&- 9>&- || die "no etcd starts on a copy of $data" "the data is damaged" \
     "take a snapshot instead: ha backup list, then ha restore NAME"
   rm -rf "$RESTORE_SCRATCH"
@@ -125,6 +125,7 @@ phase_restore_save() {
 scratch_save() {
   local endpoint=http://127.0.0.1:2379 server code=0
   ip link set lo up
+  default_gc
   setpriv --pdeathsig KILL etcd --data-dir "$1" --force-new-cluster --listen-client-urls "$endpoint" \
     --advertise-client-urls "$endpoint" --listen-peer-urls http://127.0.0.1:2380 --log-level error &
   server=$!
@@ -185,6 +186,7 @@ phase_restore_prepare() {
   preflight_disk "$RESTORE_DATA" $(($(stat -c %s "$file") / 1048576 + 128))
   # Noted before the data exists, as a later restore must use a higher revision even if this one fails.
   echo $((param[revision] + param[bump])) | put_file "$RESTORE_NOTES/revision" 0644
+  default_gc
   # The host that sent the file has checked its hash, and zstd detects errors on the way.
   etcdutl snapshot restore "$file" --skip-hash-check --data-dir "$RESTORE_NEW" --name "${param[host]}" \
     --initial-cluster "${param[members]}" --initial-advertise-peer-urls "https://${param[address]}:2380" \

@@ -166,6 +166,11 @@ retry() {
   done
 }
 
+# default_gc: takes back the settings of goSettings.ts, with which etcd's programs would be slow on a large database.
+default_gc() {
+  unset GOGC GOMEMLIMIT
+}
+
 # boot_time: prints when this host started, in seconds since 1970. Computed from the uptime, as the clock may have been wrong at that moment, and
 # from that of process 1, as the kernel of a container started earlier.
 boot_time() {

@@ -1,5 +1,6 @@
 import { strict as assert } from "node:assert";
 import * as hosts from "../../../lab/hosts/hosts";
+import { PARTS } from "../../../lab/labHosts";
 import { assertChecksPassed } from "../support/checks";
 import { COMPACT, withNewHosts } from "../support/cluster";
 import { destroyAndCheck } from "../support/destroy";
@@ -11,8 +12,11 @@ import { lab, up } from "../support/lab";
 import { assertOneCluster } from "../support/clusterAssertions";
 import { eventually } from "../support/timeouts";
 
+/** CI has a time limit, and the cluster before this one had the add-ons. */
+const SHAPE = { ...COMPACT, without: PARTS };
+
 describe("a cluster of three hosts with all roles and stacked etcd", () => {
-  withNewHosts(COMPACT);
+  withNewHosts(SHAPE);
 
   it("is built and passes its checks", async () => {
     assertChecksPassed(await up());
@@ -30,7 +34,7 @@ describe("a cluster of three hosts with all roles and stacked etcd", () => {
   it("replaces its first host, which is dead, in one `up` by `lost: true`", async () => {
     await hosts.kill(lab, "m1");
     await setLost("m1");
-    await addHost("m4", { ...COMPACT, masters: 4 });
+    await addHost("m4", { ...SHAPE, masters: 4 });
     await eventually(120, () => kubectl("annotate", "namespace", "default", "without=m1", "--overwrite"));
     assertChecksPassed(await up());
     await eventually(60, () => assertHosts(new Set(["m2", "m3", "m4"])));

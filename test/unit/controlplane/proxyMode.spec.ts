@@ -60,7 +60,7 @@ describe("the change of kube-proxy's mode, with a real API server", () => {
   });
 
   it("goes back if the config is taken back in the middle, and keeps the operator's other settings", async () => {
-    running("nftables", "from-iptables");
+    running("nftables", "iptables 0");
     assert.equal((await change("iptables")).status, 0);
     assert.match(config(), /^ipvs:\n {2}strictARP: true\nmode: iptables\s*$/);
   });
