@@ -81,7 +81,7 @@ pod_links() {
 }
 
 wipe_network() {
-  local link set
+  local link family set
   # The pods' interfaces go first: one stays without its bridge if another program still holds the pod's network namespace.
   for link in $(pod_links) kube-bridge kube-ipvs0 cni0 vxlan.calico; do
     ip link delete "$link" 2>/dev/null || true
@@ -89,8 +89,11 @@ wipe_network() {
   # kube-router's routes to the other nodes' pods (GoBGP's protocol number).
   wipe_pod_routes 17
   # Removes only the chains of Kubernetes and its networks, and keeps the operator's own rules.
-  iptables-save 2>/dev/null | grep -vFf <(rules_of_pods) | iptables-restore || true
-  nft delete table ip kube-proxy 2>/dev/null || true
+  # kube-proxy and the kubelet make them for IPv6 too.
+  for family in ip ip6; do
+    "${family}tables-save" 2>/dev/null | grep -vFf <(rules_of_pods) | "${family}tables-restore" || true
+    nft delete table "$family" kube-proxy 2>/dev/null || true
+  done
   for set in $(ipset list -n 2>/dev/null | grep -E '^(KUBE-|kube-router-|cali)'); do
     ipset destroy "$set" 2>/dev/null || true
   done

@@ -44,8 +44,8 @@ const FIND_REMAINS = `
   ip -o link | grep -E 'kube|cali|veth' || true
   ip route | grep -E '10[.]244[.]|proto (17|80|bird)' || true
   grep -E 'calico|kubelet/|containerd/' /proc/mounts || true
-  iptables-save 2>/dev/null | grep -E 'KUBE|kube|node port|CNI|cali|MASQUERADE' | head -n 3 || true
-  nft list tables 2>/dev/null | grep ha_kubernetes || true
+  { iptables-save; ip6tables-save; } 2>/dev/null | grep -E 'KUBE|kube|node port|CNI|cali|MASQUERADE' | head -n 3 || true
+  nft list tables 2>/dev/null | grep -E 'ha_kubernetes|kube-proxy' || true
   ls /usr/local/bin /usr/local/sbin`;
 
 /** Fails unless the host is like new. */

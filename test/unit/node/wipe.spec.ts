@@ -75,6 +75,17 @@ describe("the wipe of a node's pod network", () => {
     assert.equal(host.read("/var/rules"), "-A POSTROUTING -s 10.8.0.0/24 -j MASQUERADE\n");
   });
 
+  it("removes the rules of kube-proxy for IPv6 too, in both of its modes", async function () {
+    need(this, "iptables");
+    need(this, "nft");
+    const rules = `
+      ip6tables -N KUBE-FIREWALL; ip6tables -A INPUT -j KUBE-FIREWALL; ip6tables -A INPUT -p tcp -j ACCEPT
+      nft add table ip kube-proxy; nft add table ip6 kube-proxy
+      trap '{ ip6tables-save; nft list tables; } | grep -iE "kube|^-A" >/var/rules' EXIT`;
+    await wipe("kube-router", [], rules);
+    assert.equal(host.read("/var/rules"), "-A INPUT -p tcp -j ACCEPT\n");
+  });
+
   it("removes the routes of kube-router, and nothing of a Calico that the package did not install", async () => {
     const calico = "10.99.0.0/26 proto 80";
     assert.deepEqual(await wipe("kube-router", ["10.244.1.0/24 proto 17", calico]), [
