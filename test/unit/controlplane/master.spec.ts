@@ -42,7 +42,8 @@ describe("the first master, before it begins a cluster", () => {
       "timeout 5 sh -c 'until grep -qs \"delete lease removed-h1\" /var/kubectl.calls; do sleep 0.1; done'",
     );
     const { status, stderr } = await host.run({
-      phase: "cluster_objects() { :; }; note_proxy_mode() { :; }; PROXY_MODE=iptables; rm() { :; }; master_init",
+      phase:
+        "cluster_objects() { :; }; note_proxy_mode() { :; }; PROXY_MODE=iptables; rm() { :; }; master_init",
       shell: [
         "node/scripts/node.sh",
         "node/scripts/kubeadm-run.sh",

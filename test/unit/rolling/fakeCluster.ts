@@ -24,7 +24,7 @@ export class FakeCluster {
       remote.run = (command, options) =>
         this.answer(
           remote,
-          command === "bash" ? (options?.input as string).trim().split("\n").at(-1)! : command,
+          command === "bash" ? (options!.input as string).trim().split("\n").at(-1)! : command,
         );
   }
 
