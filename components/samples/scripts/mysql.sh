@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034,SC2154
-# Commands of MySQL 8.4 and later: the same functions as in mariadb.sh. test/mysql.sh tests them with MySQL 9.7.
+# Commands of MySQL 8.4 and later: the same functions as in mariadb.sh. test/mysql.sh tests them.
 
 readonly CLIENT=mysql
 readonly ADMIN=mysqladmin

@@ -63,8 +63,9 @@ turn() {
     if ((term > SEEN[$ME.term])); then
       say "term $term: the primary is $primary"
       record "$ME" "$term" "$primary"
-      touch "$RUN/term"
     fi
+    # The file's age is that of the term, also if promote.sh has written the record.
+    [[ $(cat "$RUN/term" 2>/dev/null) == "$term" ]] || echo "$term" >"$RUN/term"
     if [[ $primary == "$ME" ]]; then lead "$term"; else obey "$term" "$primary"; fi
   fi
 }
@@ -131,7 +132,7 @@ lead() {
     state "waiting: $ahead has transactions that are not here; next: promote $ahead"
   elif ((frozen == 0)); then
     state "waiting: no other server answers and follows, so a commit may be missing here"
-  elif ((moving)) && [[ -e $RUN/term && $(($(date +%s) - $(stat -c %Y "$RUN/term"))) -lt $PATIENCE ]]; then
+  elif ((moving)) && [[ $(($(date +%s) - $(stat -c %Y "$RUN/term"))) -lt $PATIENCE ]]; then
     state "waiting: for the other servers to follow"
   elif [[ ${SEEN[$ME.receiving]} != No ]]; then
     # Transactions that arrive until it stops are checked in the next round.

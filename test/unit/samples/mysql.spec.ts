@@ -161,7 +161,17 @@ for (const engine of MYSQL_ENGINES)
     it("promote a replica under load without losing a commit", async () => {
       const writer = servers.writer("mysql-2", 8000);
       await writer.until(50);
-      const { code, said } = await servers.promote("mysql-1");
+      // The new primary gets its term from promote.sh, and the old one closes late.
+      await Promise.all([servers.leave("mysql-1"), servers.leave("mysql-2")]);
+      servers.ageTerm("mysql-1");
+      const promoted = servers.promote("mysql-1");
+      await eventually(() =>
+        servers.sql("mysql-1", "SELECT term FROM ha_kubernetes.role WHERE name = 'mysql-1'"),
+      );
+      servers.follow("mysql-1");
+      await servers.until({ "mysql-1": "waiting: for the other servers to follow" });
+      servers.follow("mysql-2");
+      const { code, said } = await promoted;
       await writer.end();
       assert.equal(code, 0, said);
       await has(servers, "mysql-1", writer.acknowledged);

@@ -10,6 +10,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  utimesSync,
   writeFileSync,
 } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";
@@ -228,6 +229,11 @@ export class TestServers {
   /** A client that inserts rows into app.numbers, one per commit, until it fails. */
   writer(name: MysqlServer, from: number): Writer {
     return new Writer(this.client(name, "app"), from);
+  }
+
+  /** Lets role.sh of a server take its term for a very old one. */
+  ageTerm(name: MysqlServer): void {
+    utimesSync(join(this.run(name), "term"), 0, 0);
   }
 
   /** The last lines of all logs. */
