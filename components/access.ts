@@ -16,6 +16,8 @@ export interface Access {
   readonly hosts: readonly HostSpec[];
   /** Private ssh key; default: the keys of the ssh agent at SSH_AUTH_SOCK. */
   readonly sshPrivateKey?: string;
+  /** `timeoutFactor` of the config. */
+  readonly timeoutFactor?: number;
   /** Parameters of the cluster's checks: the expected state. */
   readonly checks: Readonly<Record<string, string>>;
 }
@@ -29,6 +31,7 @@ export function accessTo(cluster: ClusterSpec, clusterId: string, sshPrivateKey?
     endpoint: { address: endpoint.address, port: endpoint.port, dnsName: endpoint.dnsName },
     clusterId,
     hosts: allHosts(cluster),
+    ...(cluster.timeoutFactor !== undefined && { timeoutFactor: cluster.timeoutFactor }),
     ...(sshPrivateKey !== undefined && { sshPrivateKey }),
     checks: checkParameters(cluster),
   };

@@ -1,4 +1,5 @@
 import { spawn } from "node:child_process";
+import { join } from "node:path";
 import { inLabNetwork, type Lab } from "./lab";
 import { run } from "./run";
 
@@ -32,4 +33,19 @@ export async function waitForAnswer(server: string, answers: () => Promise<boole
     if (i > 300) throw new Error(`${server} does not answer`);
     await new Promise((resolve) => setTimeout(resolve, 200));
   }
+}
+
+/** Serves a directory over HTTP, unless a server answers there already; gives its URL. */
+export async function serveFiles(
+  lab: Lab,
+  directory: string,
+  { address, port }: { address: string; port: number },
+): Promise<string> {
+  const url = `http://${address}:${port}`;
+  const answers = (): Promise<boolean> => answersInNetns(lab, ["-fsSI", `${url}/`]);
+  if (await answers()) return url;
+  const server = join(lab.root, "node_modules/.bin/http-server");
+  startInNetns(lab, server, [directory, "-a", address, "-p", String(port), "-s", "-c-1"]);
+  await waitForAnswer(`the server at ${url}`, answers);
+  return url;
 }

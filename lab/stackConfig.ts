@@ -64,6 +64,8 @@ export async function writeStackConfig(lab: Lab, shape: Shape, bundle: string, f
     // SystemVerification needs cgroup v2 and a kernel config, which systemd-nspawn hosts may not have. NumCPU needs two
     // processors, and the hosts share those of the machine.
     ignorePreflightErrors: ["SystemVerification", ...(availableParallelism() < 2 ? ["NumCPU"] : [])],
+    // Programs run about 12 times slower in emulation.
+    ...(shape.vm !== undefined && { timeoutFactor: 5 }),
     hosts,
   };
   const charts = shape.charts === undefined ? {} : { "ha-kubernetes:chartsDirectory": chartsOf(lab) };

@@ -18,6 +18,7 @@ import { leadToUpstream, serveUpstream } from "./site/upstream";
 import { SSH_KEY, STORE_KEYS, writeKnownHosts, writeStackConfig } from "./stackConfig";
 import { fetchSources, getTools, installPackages, type Tools } from "./tools";
 import { traceTable } from "./trace";
+import { checkVms, serveVmPackages, vmOf } from "./vms";
 
 /** A failed operation of the engine, with the engine's own errors. */
 export class OperationError extends Error {
@@ -73,6 +74,7 @@ export async function prepare(lab: Lab, wanted: Partial<Shape>, progress: Progre
       `the present cluster's pod network is ${was}, which can't change while the cluster exists. Next: npm run lab -- down, then up again`,
     );
   }
+  checkVms(shape);
   const archives = await checkOwnFiles(shape);
   await installPackages(progress);
   // On a first run both take minutes: compiling needs processors, the hosts' root file system network and disk.
@@ -85,8 +87,11 @@ export async function prepare(lab: Lab, wanted: Partial<Shape>, progress: Progre
       bundleWith(lab, tools.bundle, archives),
     );
   if (shape.charts !== undefined) await takeCharts(lab, shape.charts);
-  const hosts = hostsOf(shape).map((host) => ({ ...host, weight: weightOf(host) }));
+  const hosts = await Promise.all(
+    hostsOf(shape).map(async (host) => ({ ...host, weight: weightOf(host), ...(await vmOf(lab, shape, host)) })),
+  );
   await progress.stage(`${hosts.length} hosts boot and answer ssh`, () => bootHosts(lab, hosts));
+  if (shape.vm !== undefined) await serveVmPackages(lab);
   await serveArtifacts(lab, shape, tools.bundle, progress);
   const engine = new Engine(lab, tools.pulumi);
   await engine.prepare();
@@ -157,6 +162,7 @@ export async function up(lab: Lab, wanted: Partial<Shape>): Promise<void> {
   const progress = new Progress();
   try {
     const shape = await completeShape(lab, wanted);
+    checkVms(shape);
     await checkOwnFiles(shape);
     if (await coreComesFirst(lab, shape, progress)) {
       // Compiling leaves the network idle, so the services' sources are downloaded meanwhile.

@@ -4,6 +4,7 @@ import { LIBRARY, RemoteHost, RoleScript, shellFile } from "../host";
 import { DIRECT_SCRIPT } from "../host/directScript";
 import { fingerprint } from "../objects/fingerprint";
 import { oldestMaster } from "../spec/hosts/origins";
+import { timeoutOf } from "../spec/timeoutFactor";
 import type { ClusterSpec } from "../spec/types";
 import { networkParameters } from "./parameters";
 
@@ -42,9 +43,9 @@ export class NetworkCheck extends pulumi.ComponentResource {
       settings: fingerprint([cluster.network, cluster.versions]),
       // Three times the longest pause of a good start: kube-router waits 40 s for routes to dead nodes, calico-node is probed every 30 s.
       // The operator's own network may begin later, after a chart's download or other resources of the program.
-      stall: cluster.network.cni === "none" ? "300" : "120",
+      stall: String(timeoutOf(cluster, cluster.network.cni === "none" ? 300 : 120)),
       // Calico's images are pulled one after the other, some hundred MB on every node.
-      deadline: "1800",
+      deadline: String(timeoutOf(cluster, 1800)),
     };
     this.ready = [master.phase("network", { parameters }, args.after)];
     this.registerOutputs();

@@ -66,6 +66,7 @@ export function checkParameters(cluster: ClusterSpec): Record<string, string> {
     metrics: cluster.monitoring.metricsServer ? "yes" : "no",
     ...(cluster.artifacts.kind !== "bundle" && { registries: "yes" }),
     ...(cluster.network.cni === "none" && { policies: "optional" }),
+    ...(cluster.timeoutFactor !== undefined && { factor: String(cluster.timeoutFactor) }),
     ...labelParameters(cluster),
   };
 }

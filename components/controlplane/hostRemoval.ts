@@ -10,6 +10,7 @@ import { MEMBERS_SCRIPT } from "../rolling/facts";
 import { guardOf } from "../rolling/lockOfUp";
 import { etcdHosts } from "../spec/hosts/etcdHosts";
 import { oldestMaster } from "../spec/hosts/origins";
+import { timeoutVariables } from "../spec/timeoutFactor";
 import type { ClusterSpec } from "../spec/types";
 import { onceEach } from "../spec/hosts/roles";
 
@@ -49,7 +50,7 @@ export class HostRemoval extends pulumi.ComponentResource {
     ];
     const script = new RoleScript(
       `${name}-script`,
-      { role: "removal", variables: {}, shell: shell.map(shellFile) },
+      { role: "removal", variables: timeoutVariables(args.cluster), shell: shell.map(shellFile) },
       { parent: this },
     );
     const master = new RemoteHost(

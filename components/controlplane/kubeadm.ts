@@ -1,6 +1,7 @@
 import { toYaml } from "../spec/yaml";
 import { etcdEndpoints } from "../etcd/config";
 import { ETCD_IMAGE_REPOSITORY } from "../spec/artifacts";
+import { timeoutOf } from "../spec/timeoutFactor";
 import type { ClusterSpec } from "../spec/types";
 import { API_SERVER_PORT, ETCD_METRICS_PORT } from "../spec/wellKnown";
 import { apiServerFlags } from "./flags";
@@ -38,7 +39,7 @@ export function initConfig(cluster: ClusterSpec): string {
     {
       ...kubeadm("InitConfiguration"),
       localAPIEndpoint: { advertiseAddress: "@address@", bindPort: API_SERVER_PORT },
-      timeouts: INIT_TIMEOUTS,
+      timeouts: timeouts(cluster, INIT_TIMEOUTS),
       patches: PATCHES,
       nodeRegistration: nodeRegistration(cluster, "master"),
       // kubeadm always creates a token. The script deletes it right after `kubeadm init`.
@@ -69,7 +70,7 @@ export function masterJoinConfig(cluster: ClusterSpec): string {
   return documents({
     ...kubeadm("JoinConfiguration"),
     discovery: { file: { kubeConfigPath: "/etc/kubernetes/admin.conf" } },
-    timeouts: JOIN_TIMEOUTS,
+    timeouts: timeouts(cluster, JOIN_TIMEOUTS),
     patches: PATCHES,
     controlPlane: { localAPIEndpoint: { advertiseAddress: "@address@", bindPort: API_SERVER_PORT } },
     nodeRegistration: nodeRegistration(cluster, "master"),
@@ -84,6 +85,7 @@ export function workerJoinConfig(cluster: ClusterSpec): string {
       file: { kubeConfigPath: "/run/ha-kubernetes-join/discovery.conf" },
       tlsBootstrapToken: "@token@",
     },
+    ...(cluster.timeoutFactor !== undefined && { timeouts: timeouts(cluster, {}) }),
     nodeRegistration: nodeRegistration(cluster, "worker"),
   });
 }
@@ -109,10 +111,26 @@ export function workerTokenConfig(cluster: ClusterSpec): string {
  *
  * @see runWaitControlPlanePhase in cmd/kubeadm/app/cmd/phases/init/waitcontrolplane.go
  */
-const INIT_TIMEOUTS = { kubernetesAPICall: "4m0s" };
+const INIT_TIMEOUTS = { kubernetesAPICall: 240 };
 
 /** Half a minute to find the API, as the script repeats the join and logs each error. kubeadm's default is 5 minutes. */
-const JOIN_TIMEOUTS = { discovery: "30s" };
+const JOIN_TIMEOUTS = { discovery: 30 };
+
+/** kubeadm's own timeouts, in seconds. */
+const DEFAULT_TIMEOUTS = {
+  controlPlaneComponentHealthCheck: 240,
+  kubeletHealthCheck: 240,
+  kubernetesAPICall: 60,
+  etcdAPICall: 120,
+  tlsBootstrap: 300,
+  discovery: 300,
+};
+
+/** Section `timeouts`: ours, and kubeadm's own if the config makes them longer. */
+function timeouts(cluster: ClusterSpec, ours: Partial<typeof DEFAULT_TIMEOUTS>): Record<string, string> {
+  const all = { ...(cluster.timeoutFactor !== undefined && DEFAULT_TIMEOUTS), ...ours };
+  return Object.fromEntries(Object.entries(all).map(([key, seconds]) => [key, `${timeoutOf(cluster, seconds)}s`]));
+}
 
 function clusterConfig(cluster: ClusterSpec) {
   const { endpoint, network, controlPlane } = cluster;

@@ -3,6 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { artifactBase, artifactManifest } from "../spec/artifacts";
 import { controlPlaneWorks } from "../spec/hosts/roles";
 import { FORMAT } from "../spec/record/record";
+import { timeoutVariables } from "../spec/timeoutFactor";
 import type { ClusterSpec, Role } from "../spec/types";
 import { egressFiles } from "./egress";
 import { firewallPath } from "./firewall";
@@ -69,6 +70,7 @@ export function partsOfRole(cluster: ClusterSpec, args: RoleArgs): ScriptParts {
       MANIFEST_SHA256: cluster.artifacts.manifestSha256 ?? "",
       FIREWALL_RULES: firewallPath(args.secondRole),
       OWN_NAME: ownName(args.secondRole ?? false),
+      ...timeoutVariables(cluster),
       ...args.variables,
     },
     files: {

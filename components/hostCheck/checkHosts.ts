@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { inParallel } from "../host/parallel";
 import { Remote, RemoteError, UnreachableError } from "../host/remote";
 import { rolesOf } from "../spec/hosts/roles";
+import { timeoutOf } from "../spec/timeoutFactor";
 import type { ClusterSpec, HostSpec } from "../spec/types";
 import { hostCheckCommand } from "./checkScript";
 import { readReport, type HostReport } from "./reports";
@@ -9,8 +10,8 @@ import { readReport, type HostReport } from "./reports";
 /** Hosts that are checked at once if no jump host limits that. */
 const AT_ONCE = 64;
 
-/** Milliseconds for the checks of one role; they take about one second, and hang on a dead disk or mount. */
-const CHECK_MS = 90_000;
+/** Seconds for the checks of one role; they take about one second, and hang on a dead disk or mount. */
+const CHECK_SECONDS = 90;
 
 /** Errors of a connection to a machine that may still boot. */
 const BOOTING = /ECONNREFUSED|ECONNRESET|EHOSTUNREACH|refused|no route|timed out/i;
@@ -60,7 +61,7 @@ async function checkHost(
     const outputs: string[] = [];
     for (const host of roles) {
       const { command, input } = hostCheckCommand(cluster, host);
-      outputs.push(await inTime(remote.run(command, { input })));
+      outputs.push(await inTime(remote.run(command, { input }), timeoutOf(cluster, CHECK_SECONDS)));
     }
     const report = readReport(name, outputs, askedAt);
     return await remote.checkSftp().then(
@@ -76,11 +77,11 @@ async function checkHost(
   }
 }
 
-async function inTime(output: Promise<string>): Promise<string> {
+async function inTime(output: Promise<string>, seconds: number): Promise<string> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
-    const message = `the checks did not end within ${CHECK_MS / 1000} s. Likely cause: a disk or mount hangs. Next: on the host: df`;
-    timer = setTimeout(() => reject(new Error(message)), CHECK_MS);
+    const message = `the checks did not end within ${seconds} s. Likely cause: a disk or mount hangs. Next: on the host: df`;
+    timer = setTimeout(() => reject(new Error(message)), seconds * 1000);
   });
   return Promise.race([output, late]).finally(() => clearTimeout(timer));
 }

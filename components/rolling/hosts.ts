@@ -1,10 +1,11 @@
 import { inParallel } from "../host/parallel";
 import { Remote } from "../host/remote";
 import { etcdRole } from "../spec/hosts/etcdHosts";
+import type { WithTimeoutFactor } from "../spec/timeoutFactor";
 import type { HostSpec, Topology } from "../spec/types";
 
 /** How the hosts of a cluster are reached. */
-export interface Reach {
+export interface Reach extends WithTimeoutFactor {
   readonly topology: Topology;
   /** All hosts, each in its main role. */
   readonly hosts: readonly HostSpec[];

@@ -2,6 +2,7 @@ import { AdvisedError } from "../host/advisedError";
 import { runPhase } from "../host/phases";
 import type { Remote } from "../host/remote";
 import { retry } from "../host/retry";
+import { timeoutOf } from "../spec/timeoutFactor";
 import { moveLead } from "./etcdMember";
 import { checkWorks, gate, thoseThatDo, type Duty } from "./gate";
 import { namesOf, type Hosts } from "./hosts";
@@ -40,8 +41,9 @@ export async function takeTurn(run: Run, { remotes, duties, follows = [], drain,
   const nodes = drain?.nodes ?? [];
   const passGate = async (): Promise<void> => {
     await run.lock.renew();
-    await hosts.each((node) => retry(run.gateSeconds ?? 0, () => runPhase(node, "ready")), follows);
-    for (const remote of remotes) await gate(remote, duties, hosts, run.gateSeconds);
+    const seconds = timeoutOf(hosts.access, run.gateSeconds ?? 0);
+    await hosts.each((node) => retry(seconds, () => runPhase(node, "ready")), follows);
+    for (const remote of remotes) await gate(remote, duties, hosts, seconds);
   };
   // If that fails too, the first error says more.
   const release = (these: readonly Remote[]): Promise<void> => uncordon(these, hosts).catch(() => undefined);

@@ -179,6 +179,7 @@ export const SETTINGS: readonly Setting[] = [
   setting("samples.mysql.engine", "on new volumes", "a server does not start with another engine's data"),
   setting("backup", "by up", OBJECTS),
   setting("ignorePreflightErrors", "on new hosts", "kubeadm checks a host when it joins"),
+  setting("timeoutFactor", "by up", "nothing restarts for it"),
   setting(HOST_LISTS.master, "by up", "new ones join, then others [leave](hosts.md)"),
   setting(HOST_LISTS.etcd, "by up", "new ones copy the data, then others [leave](hosts.md)"),
   setting(HOST_LISTS.worker, "by up", "new ones join, then others [leave](hosts.md)"),

@@ -152,6 +152,7 @@ function complete(
     caFingerprints: fingerprints,
     ...(ssh.privateKey !== undefined && { sshPrivateKeySecret: ssh.privateKey }),
     ignorePreflightErrors,
+    ...(config.timeoutFactor !== undefined && { timeoutFactor: config.timeoutFactor }),
     hosts: {
       etcd,
       masters,

@@ -18,6 +18,7 @@ import { samplesSchema } from "./samples";
 import { about, byProfile, text } from "./schemaHelpers";
 import { sshSchema } from "./ssh";
 import { storageSchema } from "./storage";
+import { timeoutFactorSchema } from "./timeoutFactor";
 import { trustedCasSchema } from "./trustedCas";
 import { upgradeSchema } from "./upgrade";
 import { checkLabel, checkPreflight } from "./validators/names";
@@ -69,6 +70,7 @@ export const clusterSchema = z
       .array(text(checkPreflight))
       .default([])
       .meta(about("kubeadm preflight checks that are not fatal, by kubeadm's names.")),
+    timeoutFactor: timeoutFactorSchema,
     hosts: hostsSchema,
   })
   .meta({ title: "ha-kubernetes:cluster" });

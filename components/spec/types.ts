@@ -106,6 +106,8 @@ export interface ClusterSpec {
   readonly sshPrivateKeySecret?: string;
   /** kubeadm preflight checks that are not fatal, by kubeadm's names; empty by default. */
   readonly ignorePreflightErrors: readonly string[];
+  /** Multiplies the times for which hosts are waited for; absent: 1. */
+  readonly timeoutFactor?: number;
   /**
    * Members in their order in the config, but the preferred load balancer first; with stacked topology `etcd` is empty and the masters hold the
    * members. A load balancer with another role is in two lists; a control plane node that is a worker too is only in `masters`.

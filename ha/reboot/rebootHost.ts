@@ -4,6 +4,7 @@ import { retry } from "../../components/host/retry";
 import { checkWorks, dutiesOf } from "../../components/rolling/gate";
 import { takeTurn, type Run } from "../../components/rolling/turn";
 import { hasRole } from "../../components/spec/hosts/roles";
+import { timeoutOf } from "../../components/spec/timeoutFactor";
 
 /** Seconds to wait for the first answer by ssh, as an interrupted run may have rebooted the host a moment ago. */
 const ANSWER_SECONDS = 120;
@@ -49,12 +50,12 @@ async function restart(remote: Remote, { hosts, progress }: Run): Promise<void> 
       // The reboot may cut the connection before the command has ended.
       if (!(error instanceof RemoteError) || error.code !== undefined) throw error;
     }
-    await retry(BOOT_SECONDS, async () => {
+    await retry(timeoutOf(hosts.access, BOOT_SECONDS), async () => {
       if ((await startOf(remote)) === before)
         throw new Error(`${name} was told to reboot, but still runs. Next: look at its console`);
     });
   });
-  await progress.stage(`${name} works again`, () => retry(READY_SECONDS, () => checkWorks(remote, hosts)));
+  await progress.stage(`${name} works again`, () => retry(timeoutOf(hosts.access, READY_SECONDS), () => checkWorks(remote, hosts)));
 }
 
 /**

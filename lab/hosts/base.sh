@@ -1,25 +1,7 @@
 #!/usr/bin/env bash
-# Make the root that every lab host starts from, once, and print its path.
-# Usage: base.sh [SUITE]
+# Makes the root that lab hosts start from, unless it exists, and prints its path.
+# Usage: base.sh [SUITE [container|vm]]
 set -euo pipefail
-
-packages=(
-  systemd systemd-sysv dbus openssh-server sudo
-  iproute2 iputils-ping iptables nftables ipset conntrack ebtables ethtool socat
-  haproxy keepalived prometheus-node-exporter
-  ca-certificates curl jq kmod openssl procps util-linux gzip tar xz-utils zstd restic
-)
-machine_packages=(mmdebstrap systemd-container debian-archive-keyring iproute2 openssh-client procps util-linux)
-# Nobody sits at these hosts, nothing in them is updated, and the clock is the machine's.
-masked=(
-  getty.target console-getty.service systemd-firstboot.service ldconfig.service
-  apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer e2scrub_all.timer e2scrub_reap.service
-  fstrim.timer logrotate.timer systemd-tmpfiles-clean.timer
-  systemd-networkd.service systemd-resolved.service systemd-timesyncd.service
-  systemd-binfmt.service systemd-pstore.service systemd-modules-load.service systemd-update-utmp.service
-  dev-hugepages.mount dev-mqueue.mount sys-kernel-debug.mount sys-kernel-tracing.mount
-  sys-kernel-config.mount sys-fs-fuse-connections.mount
-)
 
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 
@@ -57,23 +39,12 @@ sources() {
       }' | sort -u
 }
 
-customize() {
-  local root="$1" file
+# finish ROOT: adds what all hosts have, and takes out what must differ between them.
+finish() {
+  local root="$1"
   cp -rT --no-preserve=mode,ownership "$here/root" "$root"
   chmod 0440 "$root/etc/sudoers.d/ops"
   chroot "$root" useradd --create-home --shell /bin/bash ops
-
-  # The project installs their configuration and starts them.
-  systemctl --root="$root" --quiet disable haproxy.service keepalived.service prometheus-node-exporter.service
-  systemctl --root="$root" --quiet mask "${masked[@]}"
-  systemctl --root="$root" --quiet enable lab-host.service lab-network.service ssh.service
-  systemctl --root="$root" --quiet set-default multi-user.target
-
-  # Debian's defaults would change the one machine's kernel; what the project writes still counts.
-  for file in "$root"/usr/lib/sysctl.d/*.conf "$root/etc/sysctl.conf"; do
-    mkdir -p "$root/etc/sysctl.d"
-    ln -sf /dev/null "$root/etc/sysctl.d/${file##*/}"
-  done
 
   # Each host gets its own, and none has a way out.
   rm -rf "$root"/etc/ssh/ssh_host_* "$root/etc/hostname" "$root/etc/resolv.conf" "$root/var/lib/dbus/machine-id" \
@@ -99,7 +70,7 @@ build() {
     --include="${packages[*]}" --aptopt="$options" --dpkgopt=force-unsafe-io \
     --dpkgopt='path-exclude=/usr/share/man/*' --dpkgopt='path-exclude=/usr/share/locale/*' \
     --dpkgopt='path-exclude=/usr/share/doc/*' \
-    --customize-hook="'$here/base.sh' --customize \"\$1\"" \
+    --customize-hook="'$here/base.sh' --customize \"\$1\" $kind" \
     "$suite" "$partial" - >"$log" 2>&1 || failed=yes
   kill "$heartbeat"
   rm -f "$options"
@@ -108,14 +79,24 @@ build() {
   say "made $suite in $((SECONDS - started)) s"
 }
 
+kind="${2:-container}"
+[[ ${1:-} != --customize ]] || kind="$3"
+if [[ $kind == vm ]]; then
+  # shellcheck source=lab/hosts/vm-root.sh
+  . "$here/vm-root.sh"
+else
+  # shellcheck source=lab/hosts/container-root.sh
+  . "$here/container-root.sh"
+fi
 if [[ ${1:-} == --customize ]]; then
   customize "$2"
+  finish "$2"
   exit
 fi
 
 suite="${1:-${LAB_SUITE:-bookworm}}"
 roots="${HA_KUBERNETES_CACHE:-$HOME/.cache/ha-kubernetes}/roots"
-contents="$(cd "$here" && find base.sh root -type f -print0 | sort -z | xargs -0 sha256sum | sha256sum)"
+contents="$(cd "$here" && find base.sh root "$kind"-root* -type f -print0 | sort -z | xargs -0 sha256sum | sha256sum)"
 target="$roots/$suite-${contents:0:12}"
 log="$target.log"
 if [[ -d $target ]] && ! missing >/dev/null; then

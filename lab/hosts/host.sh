@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# One host of the lab: a systemd-nspawn machine on an overlay of the base root.
+# One host of the lab: a systemd-nspawn machine on an overlay of the base root, or a virtual machine (vm.sh).
 set -euo pipefail
 # shellcheck source=lab/hosts/env.sh
 . "$(dirname "${BASH_SOURCE[0]}")/env.sh"
@@ -7,6 +7,8 @@ set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/cgroup.sh"
 # shellcheck source=lab/hosts/ssh-network.sh
 . "$(dirname "${BASH_SOURCE[0]}")/ssh-network.sh"
+# shellcheck source=lab/hosts/vm.sh
+. "$(dirname "${BASH_SOURCE[0]}")/vm.sh"
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 
 usage() {
@@ -17,12 +19,13 @@ usage: LAB_DIR=… LAB_ID=… host.sh
                        boot; the address is needed the first time
   ssh-network NAME ADDRESS
                        before the first start: a second address, the only one for ssh
+  vm NAME SUITE RULE…  before the first start: a virtual machine, with these rules of ufw
   stop NAME            power off
   kill NAME            sudden loss of power; the disk stays
   wipe NAME            the same, and the disk is gone
   cut NAME, uncut NAME drop the host's packets, or let them pass again
   wait NAME            until its sshd answers
-  exec NAME COMMAND…   run as root inside, also without a network
+  exec NAME COMMAND…   run as root inside; in a container also without a network
   running              name and address of each running host
   memory               name and bytes in use of each running host
   down                 end all hosts and remove everything but the keys
@@ -77,7 +80,9 @@ start() {
   # After a shutdown the network port stays until the kernel has removed the host's namespaces.
   in_net ip link delete "vb-$name" 2>/dev/null || true
   mkdir -p "$dir"/{disk/{upper,work,containerd,kubelet,etcd},root}
-  [[ -s $dir/base ]] || "$here/base.sh" >"$dir/base"
+  local kind=()
+  ! is_vm || kind=("$(head -n 1 "$dir/vm")" vm)
+  [[ -s $dir/base ]] || "$here/base.sh" "${kind[@]}" >"$dir/base"
   printf '%s\n' "$known" >"$dir/address"
   [[ -z $weight ]] || printf '%s\n' "$weight" >"$dir/weight"
   route_ssh
@@ -90,7 +95,8 @@ start() {
     [[ ! -e $dir/weight ]] || weigh "$group" "$(<"$dir/weight")"
     printf '%s\n' "$BASHPID" >"$dir/pid"
     exec setsid nsenter --net="/run/netns/$netns" -- unshare --mount --propagation private \
-      env -i PATH="$PATH" LAB_DIR="$LAB_DIR" LAB_ID="$LAB_ID" LAB_GATEWAY="$gateway" bash "$here/host.sh" run "$name" 7>&- 9>&-
+      env -i PATH="$PATH" LAB_DIR="$LAB_DIR" LAB_ID="$LAB_ID" LAB_GATEWAY="$gateway" LAB_KVM="${LAB_KVM:-}" \
+      bash "$here/host.sh" run "$name" 7>&- 9>&-
   ) </dev/null >>"$dir/console.log" 2>&1 &
   local try
   for try in {1..600}; do
@@ -127,6 +133,7 @@ run() {
   mkdir -p /run/systemd/nspawn
   mount -t tmpfs tmpfs /run/systemd/nspawn
   [[ -s root/etc/machine-id ]] || personalize "$dir/root"
+  ! is_vm || boot_vm "$base"
   add_ssh_interface "$dir/root"
   while :; do
     code=0
@@ -147,24 +154,30 @@ run() {
 }
 
 wait_for_ssh() {
-  local address banner
+  local address banner seconds=180
+  ! is_vm || seconds=600
   address="$(cat "$dir/ssh-address" 2>/dev/null || cat "$dir/address")"
-  while ((SECONDS < 180)); do
+  while ((SECONDS < seconds)); do
     { read -r -t 2 -n 4 banner <"/dev/tcp/$address/22"; } 2>/dev/null || banner=''
     [[ $banner != SSH- ]] || return 0
     alive || die "$name ended while booting; see $dir/console.log"
     sleep 0.2
   done
-  die "no ssh at $name, $address, for 180 s; see $dir/console.log"
+  die "no ssh at $name, $address, for $seconds s; see $dir/console.log"
 }
 
 stop() {
   if alive; then
-    # systemd's signal for "power off".
-    kill -s RTMIN+4 "$(init_pid)"
-    local try
-    for try in {1..300}; do
-      alive || break
+    local end=$((SECONDS + 30))
+    if is_vm; then
+      end=$((SECONDS + 300))
+      # The connection may end before the command.
+      in_vm systemctl poweroff || true
+    else
+      # systemd's signal for "power off".
+      kill -s RTMIN+4 "$(init_pid)"
+    fi
+    while alive && ((SECONDS < end)); do
       sleep 0.1
     done
   fi
@@ -189,6 +202,10 @@ cable() { in_net bridge link set dev "vb-$name" state "$1"; }
 
 inside() {
   alive || die "$name does not run"
+  if is_vm; then
+    in_vm "$@"
+    return
+  fi
   local init
   init="$(init_pid)"
   join_payload "$BASHPID" "$group" "$init"
@@ -255,6 +272,12 @@ ssh-network)
   pick "${1:-}"
   lock --shared
   join_ssh_network "${2:-}"
+  ;;
+vm)
+  pick "${1:-}"
+  shift
+  lock --shared
+  make_vm "$@"
   ;;
 kill)
   pick "${1:-}"

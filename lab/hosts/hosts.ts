@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { Lab } from "../lab";
 import { outcomeOf, run, type Outcome } from "../run";
 
-/** A host of the lab: a systemd-nspawn machine on the lab's bridge. */
+/** A host of the lab: a systemd-nspawn machine or a virtual machine on the lab's bridge. */
 export interface LabHost {
   /** At most 12 of a-z, 0-9 and `-`, as the name of its network port has 15. */
   readonly name: string;
@@ -12,6 +12,8 @@ export interface LabHost {
   readonly sshAddress?: string;
   /** Share of the machine's processors when all hosts are busy, as a multiple of the kernel's default; 1 if absent. */
   readonly weight?: number;
+  /** Makes it a virtual machine, with this suite of Debian and these rules of ufw. */
+  readonly vm?: { readonly suite: string; readonly ufw: readonly string[] };
 }
 
 /** Called with each line of progress. */
@@ -37,6 +39,8 @@ export async function keys(lab: Lab, names: readonly string[]): Promise<Record<s
 export async function up(lab: Lab, hosts: readonly LabHost[], onProgress?: OnProgress): Promise<void> {
   const began = Date.now();
   await ensureBase(onProgress);
+  for (const suite of new Set(hosts.flatMap(({ vm }) => vm?.suite ?? [])))
+    await script("base.sh", [suite, "vm"], process.env, onProgress);
   await script("machine.sh", ["up"], process.env, onProgress);
   await script("net.sh", ["up"], environment(lab), onProgress);
   await keys(
@@ -58,6 +62,7 @@ export async function up(lab: Lab, hosts: readonly LabHost[], onProgress?: OnPro
   const starter = async () => {
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
       if (next.sshAddress !== undefined) await host(lab, "ssh-network", next.name, next.sshAddress);
+      if (next.vm) await host(lab, "vm", next.name, next.vm.suite, ...next.vm.ufw);
       await host(lab, "start", next.name, next.address, ...(next.weight ? [String(next.weight)] : []));
       boots.push(boot(next.name).catch(fail));
     }
@@ -116,7 +121,7 @@ export async function uncut(lab: Lab, name: string): Promise<void> {
   await host(lab, "uncut", name);
 }
 
-/** Runs a shell command as root inside a host, without using the network; a failure is a result, not an error. */
+/** Runs a shell command as root inside a host, in a container without using the network; a failure is a result, not an error. */
 export function exec(lab: Lab, name: string, command: string): Promise<Outcome> {
   const args = [join(__dirname, "host.sh"), "exec", name, "bash", "-c", command];
   return outcomeOf("bash", args, { env: environment(lab) });

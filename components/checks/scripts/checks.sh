@@ -27,6 +27,7 @@ set -euo pipefail
 #   deadline=N     seconds for which failing checks are repeated, default 60; only the last findings are reported
 #   pull=N         the same for an image that can't be pulled, default 45
 #   cut=N          the same for pods that run but don't reach each other, default 180
+#   factor=N       multiplies these three, and the timeouts of requests; default 1
 #   registries=yes images come from registries, so a pull that failed for a passing reason gets the whole deadline
 #   fast=yes       only reads, creates no pods and repeats no check
 #   workloads=yes  also checks the users' workloads: pods and claims of all namespaces, budgets, events, usage, alerts
@@ -61,7 +62,7 @@ all_checks() {
   namespace=ha-kubernetes-checks-$((RANDOM % 9000 + 1000))$((RANDOM % 9000 + 1000))
   domain=${param[domain]:-cluster.local}
   started=$EPOCHSECONDS
-  patience=${param[deadline]:-60}
+  patience=$((${param[deadline]:-60} * ${param[factor]:-1}))
   [ "${param[fast]:-no}" != yes ] || patience=0
   work=$(mktemp -d)
   trap check_cleanup EXIT
@@ -102,7 +103,7 @@ settle() {
     grep -q '^fail' "$2" || return 0
     [ "$EPOCHSECONDS" -lt $((started + patience)) ] || return 0
     # The kubelet tries the pull again, but a wrong image name should be reported soon.
-    ! pull_is_hopeless "$2" || [ "$EPOCHSECONDS" -lt $((started + ${param[pull]:-45})) ] || return 0
+    ! pull_is_hopeless "$2" || [ "$EPOCHSECONDS" -lt $((started + ${param[pull]:-45} * ${param[factor]:-1})) ] || return 0
     # Without a pod network the other groups wait in vain too, for metrics-server for one.
     ! paths_are_hopeless "$2" || : >"$work/hopeless"
     [ ! -e "$work/hopeless" ] || return 0
@@ -135,7 +136,7 @@ check_cleanup() {
 
 # kc SECONDS ARGS...: runs kubectl with a time limit.
 kc() {
-  timeout "$1" "${kubectl[@]}" "${@:2}"
+  timeout $(($1 * ${param[factor]:-1})) "${kubectl[@]}" "${@:2}"
 }
 
 # listed WORD...: prints the first six words, separated by commas, and the number of the others.

@@ -67,7 +67,7 @@ check_network() {
 # paths_are_hopeless FILE: true if the findings name pods that have run for long without reaching each other. Routes take a minute at most, so
 # the cause is a firewall or a fault of the pod network, which further tries won't repair.
 paths_are_hopeless() {
-  [ -n "${peers_since:-}" ] && [ "$EPOCHSECONDS" -ge $((peers_since + ${param[cut]:-180})) ] && grep -q "$CHECK_CUT" "$1"
+  [ -n "${peers_since:-}" ] && [ "$EPOCHSECONDS" -ge $((peers_since + ${param[cut]:-180} * ${param[factor]:-1})) ] && grep -q "$CHECK_CUT" "$1"
 }
 
 # ask_peers SERVICE GUARDED NODE=ADDRESS...: lets each peer connect to all others, to the Service, to two DNS names and, if the policy allows it,
@@ -93,13 +93,13 @@ ask_peers() {
     access=yes
   done >"$work/dials"
   [ -s "$work/dials" ] || return 0
-  timeout 60 "${kubectl[@]}" proxy --unix-socket="$work/socket" >"$work/proxy" 2>&1 &
+  timeout $((60 * ${param[factor]:-1})) "${kubectl[@]}" proxy --unix-socket="$work/socket" >"$work/proxy" 2>&1 &
   proxy=$!
-  for _ in {1..50}; do
+  for _ in $(seq $((50 * ${param[factor]:-1}))); do
     [ ! -S "$work/socket" ] || break
     sleep 0.1
   done
-  curl -sS --globoff --parallel --parallel-max 100 --max-time "$dial_limit" --unix-socket "$work/socket" -K "$work/dials" 2>>"$work/proxy"
+  curl -sS --globoff --parallel --parallel-max 100 --max-time $((dial_limit * ${param[factor]:-1})) --unix-socket "$work/socket" -K "$work/dials" 2>>"$work/proxy"
   kill "$proxy" && wait "$proxy" 2>/dev/null
 }
 
@@ -124,7 +124,7 @@ make_workload() {
       known=$((known + 1))
       [ "$state" != True ] || ready+=("$name")
       ;;
-    old) [ $((EPOCHSECONDS - $(date -d "$state" +%s))) -lt "$CHECK_LEFTOVER" ] || old+=("$name") ;;
+    old) [ $((EPOCHSECONDS - $(date -d "$state" +%s))) -lt $((CHECK_LEFTOVER * ${param[factor]:-1})) ] || old+=("$name") ;;
     esac
   done <<<"$list"
   if [ "${#ready[@]}" -eq 0 ] || { [ "${#ready[@]}" -lt "$known" ] && [ "$EPOCHSECONDS" -lt $((started + patience / 2)) ]; }; then

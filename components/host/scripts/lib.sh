@@ -156,9 +156,10 @@ finish() {
   exit "$1"
 }
 
-# retry SECONDS PAUSE COMMAND...: repeats a command until it succeeds; fails when the time is over.
+# retry SECONDS PAUSE COMMAND...: repeats a command until it succeeds; fails when the time is over. TIMEOUT_FACTOR is the config's
+# `timeoutFactor`.
 retry() {
-  local end=$((SECONDS + $1)) pause=$2
+  local end=$((SECONDS + $1 * ${TIMEOUT_FACTOR:-1})) pause=$2
   shift 2
   until "$@"; do
     [ "$SECONDS" -lt "$end" ] || return 1

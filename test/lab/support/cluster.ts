@@ -46,6 +46,7 @@ export function withCluster(shape: Shape): void {
         standing.source !== shape.source ||
         standing.kubernetes !== shape.kubernetes ||
         standing.sshNetwork !== shape.sshNetwork ||
+        String(standing.vm) !== String(shape.vm) ||
         standing.workers > shape.workers)
     )
       await removeAll();

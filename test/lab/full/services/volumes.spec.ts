@@ -1,0 +1,157 @@
+import { strict as assert } from "node:assert";
+import { readdir, readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { CHECK_IMAGE } from "../../../../components/spec/artifacts";
+import { serveCeph, type Ceph } from "../../../../lab/site/ceph";
+import { serveNfs, type Nfs } from "../../../../lab/site/nfs";
+import { engineOf } from "../../../../lab/up";
+import { pend } from "../../../unit/support/programs";
+import { assertChecksPassed } from "../../support/checks";
+import { COMPACT, MASTERS, withNewHosts } from "../../support/cluster";
+import { destroyAndCheck } from "../../support/destroy";
+import { apply, createNamespace, kubectl, waitFor } from "../../support/kubectl";
+import { editConfig, lab, runOn, saveKubeconfig, up } from "../../support/lab";
+import { eventually } from "../../support/timeouts";
+
+const { LAB_IMAGES: images = "", LAB_CHARTS: charts = "" } = process.env;
+
+/** The one host whose kernel has the clients of Ceph and NFS. */
+const VM = "w1";
+const NAMESPACE = "volumes";
+
+const inTest = (...args: string[]) => kubectl("-n", NAMESPACE, ...args);
+const inPod = async (pod: string, command: string) => (await inTest("exec", pod, "--", "sh", "-c", command)).trim();
+const volumeOf = (claim: string) => inTest("get", "pvc", claim, "-o", "jsonpath={.spec.volumeName}");
+const deletePods = (...pods: string[]) => inTest("delete", "pod", ...pods, "--grace-period=1", "--wait=false");
+
+function claim(name: string, storageClassName: string, mode: string, storage = "64Mi"): Promise<string> {
+  const spec = { storageClassName, accessModes: [mode], resources: { requests: { storage } } };
+  const metadata = { name, namespace: NAMESPACE };
+  return apply(JSON.stringify({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec }));
+}
+
+/** Starts a pod that is not root, with the claim at /data. */
+async function startPod(name: string, claimName: string): Promise<void> {
+  const spec = {
+    nodeSelector: { "kubernetes.io/hostname": VM },
+    securityContext: { runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000, seccompProfile: { type: "RuntimeDefault" } },
+    containers: [
+      {
+        name: "main",
+        image: CHECK_IMAGE,
+        command: ["sleep", "9999"],
+        securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
+        volumeMounts: [{ name: "data", mountPath: "/data" }],
+      },
+    ],
+    volumes: [{ name: "data", persistentVolumeClaim: { claimName } }],
+  };
+  await apply(JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata: { name, namespace: NAMESPACE }, spec }));
+  await waitFor(240, "-n", NAMESPACE, "--for=condition=Ready", `pod/${name}`);
+}
+
+/** Deletes a claim; gives its volume when that is released. */
+async function release(name: string): Promise<string> {
+  const volume = await volumeOf(name);
+  await inTest("delete", "pvc", name, "--wait=false");
+  await waitFor(180, "--for=jsonpath={.status.phase}=Released", `pv/${volume}`);
+  return volume;
+}
+
+/** Deletes a released volume as docs/operations/storage.md says. */
+async function deleteVolume(volume: string): Promise<void> {
+  await kubectl("patch", "pv", volume, "-p", '{"spec": {"persistentVolumeReclaimPolicy": "Delete"}}');
+  await waitFor(180, "--for=delete", `pv/${volume}`);
+}
+
+/** The commands of the manual that make Ceph's pool and user. */
+async function cephCommands(): Promise<string> {
+  const page = await readFile(join(lab.root, "docs/operations/storage.md"), "utf8");
+  return /```sh\n(ceph osd pool create[^`]*)```/.exec(page)?.[1] ?? assert.fail("the page makes no pool");
+}
+
+describe("volumes on a Ceph cluster and an NFS server", function () {
+  this.timeout(0);
+  before(function () {
+    if (!images || !charts) pend(this, "needs the CSI drivers' images in LAB_IMAGES and their charts in LAB_CHARTS");
+  });
+  withNewHosts({ ...COMPACT, without: [...(COMPACT.without ?? []), "metrics"], workers: 1, vm: [VM], vmDebian: "13", images, charts });
+  let ceph: Ceph;
+  let nfs: Nfs;
+  const cephImages = async () => (await ceph.shell("rbd ls kubernetes")).split("\n").filter(Boolean);
+
+  it("get their drivers from the first `up`", async () => {
+    [ceph, nfs] = [await serveCeph(lab), await serveNfs(lab)];
+    await ceph.shell(await cephCommands());
+    const input = await ceph.shell("ceph auth get-key client.kubernetes");
+    await (await engineOf(lab)).pulumi(["config", "set", "--secret", "cephKey"], { input });
+    await editConfig((cluster) => {
+      cluster["storage"] = {
+        ceph: { clusterId: ceph.clusterId, monitors: ceph.monitors, pool: "kubernetes", keySecret: "cephKey" },
+        nfs: { server: nfs.server, share: nfs.share },
+        // The checks mount a volume of the default class, on any node.
+        defaultClass: "local-path",
+      };
+    });
+    assertChecksPassed(await up());
+    await saveKubeconfig();
+    await createNamespace(NAMESPACE);
+  });
+
+  it("Ceph: a second pod reads what the first has written", async () => {
+    await claim("ceph", "ceph-rbd-ssd", "ReadWriteOnce");
+    await startPod("writer", "ceph");
+    await inPod("writer", "echo kept >/data/file");
+    await deletePods("writer");
+    await eventually(120, async () => assert.equal(await runOn(VM, "ls /sys/bus/rbd/devices"), ""));
+    await startPod("reader", "ceph");
+    assert.equal(await inPod("reader", "cat /data/file"), "kept");
+  });
+
+  it("Ceph: a mounted volume grows with its claim", async () => {
+    const mebibytes = async () => Number(await runOn(VM, "df -m --output=size /dev/rbd0 | tail -n 1"));
+    assert((await mebibytes()) <= 64);
+    await claim("ceph", "ceph-rbd-ssd", "ReadWriteOnce", "256Mi");
+    await eventually(240, async () => assert((await mebibytes()) > 200));
+  });
+
+  it("Ceph: the image outlives its claim, and goes with its volume", async () => {
+    await deletePods("reader");
+    const volume = await release("ceph");
+    assert.equal((await cephImages()).length, 1);
+    await deleteVolume(volume);
+    assert.deepEqual(await cephImages(), []);
+  });
+
+  it("NFS: two pods share a volume", async () => {
+    // The controller mounts the share too.
+    await kubectl("cordon", ...MASTERS);
+    await kubectl("-n", "csi-driver-nfs", "delete", "pod", "-l", "app=csi-nfs-controller", `--field-selector=spec.nodeName!=${VM}`);
+    await claim("nfs", "nfs-client", "ReadWriteMany");
+    await Promise.all([startPod("one", "nfs"), startPod("other", "nfs")]);
+    await inPod("one", "echo shared >/data/file");
+    assert.equal(await inPod("other", "cat /data/file"), "shared");
+  });
+
+  it("NFS: the directory outlives its claim, and is archived with its volume", async () => {
+    await deletePods("one", "other");
+    const volume = await release("nfs");
+    assert.deepEqual(await readdir(nfs.directory), [volume]);
+    await deleteVolume(volume);
+    assert.equal(await readFile(join(nfs.directory, `archived-${volume}`, "file"), "utf8"), "shared\n");
+  });
+
+  it("keep their data if `destroy` finds them mounted, and are free for another cluster", async () => {
+    await claim("last-ceph", "ceph-rbd-ssd", "ReadWriteOnce");
+    await claim("last-nfs", "nfs-client", "ReadWriteMany");
+    const names = ["last-ceph", "last-nfs"];
+    await Promise.all(names.map((name) => startPod(name, name)));
+    for (const name of names) await inPod(name, "echo last >/data/file");
+    const volume = await volumeOf("last-nfs");
+    await destroyAndCheck();
+    assert.equal(await readFile(join(nfs.directory, volume, "file"), "utf8"), "last\n");
+    const [image] = await cephImages();
+    assert.equal(await ceph.shell(`rbd export kubernetes/${image} image 2>&-; debugfs -R 'cat file' image 2>&-`), "last");
+    assert.match(await ceph.shell(`rbd status kubernetes/${image}`), /Watchers: none/);
+  });
+});
