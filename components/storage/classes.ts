@@ -70,8 +70,8 @@ function cephSettings({ clusterId, pool }: CephSpec): ClassSettings {
     parameters: {
       clusterID: clusterId,
       pool,
-      // The only feature that the clients of all kernels support.
-      imageFeatures: "layering",
+      // The lock fences a lost worker: the next node to write takes it, and puts its former owner on Ceph's blocklist. Linux 4.9 has both.
+      imageFeatures: "layering,exclusive-lock",
       ...(Object.fromEntries(secrets) as Record<string, string>),
       "csi.storage.k8s.io/fstype": "ext4",
     },

@@ -48,7 +48,7 @@ describe("storage", () => {
         parameters: {
           clusterID: ceph.clusterId,
           pool: "kubernetes",
-          imageFeatures: "layering",
+          imageFeatures: "layering,exclusive-lock",
           ...Object.fromEntries(
             ["provisioner", "controller-expand", "controller-publish", "node-stage"].flatMap((step) => [
               [`csi.storage.k8s.io/${step}-secret-name`, secret.name],

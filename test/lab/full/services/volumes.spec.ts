@@ -2,6 +2,7 @@ import { strict as assert } from "node:assert";
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { CHECK_IMAGE } from "../../../../components/spec/artifacts";
+import * as hosts from "../../../../lab/hosts/hosts";
 import { serveCeph, type Ceph } from "../../../../lab/site/ceph";
 import { serveNfs, type Nfs } from "../../../../lab/site/nfs";
 import { engineOf } from "../../../../lab/up";
@@ -9,14 +10,15 @@ import { pend } from "../../../unit/support/programs";
 import { assertChecksPassed } from "../../support/checks";
 import { COMPACT, MASTERS, withNewHosts } from "../../support/cluster";
 import { destroyAndCheck } from "../../support/destroy";
+import { setLost } from "../../support/hostLines";
 import { apply, createNamespace, kubectl, waitFor } from "../../support/kubectl";
 import { editConfig, lab, runOn, saveKubeconfig, up } from "../../support/lab";
 import { eventually } from "../../support/timeouts";
 
 const { LAB_IMAGES: images = "", LAB_CHARTS: charts = "" } = process.env;
 
-/** The one host whose kernel has the clients of Ceph and NFS. */
-const VM = "w1";
+/** The hosts whose kernels have the clients of Ceph and NFS. */
+const VMS = ["w1", "w2"];
 const NAMESPACE = "volumes";
 
 const inTest = (...args: string[]) => kubectl("-n", NAMESPACE, ...args);
@@ -31,9 +33,9 @@ function claim(name: string, storageClassName: string, mode: string, storage = "
 }
 
 /** Starts a pod that is not root, with the claim at /data. */
-async function startPod(name: string, claimName: string): Promise<void> {
+async function startPod(name: string, claimName: string, node = "w2"): Promise<void> {
   const spec = {
-    nodeSelector: { "kubernetes.io/hostname": VM },
+    nodeSelector: { "kubernetes.io/hostname": node },
     securityContext: { runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000, seccompProfile: { type: "RuntimeDefault" } },
     containers: [
       {
@@ -75,7 +77,7 @@ describe("volumes on a Ceph cluster and an NFS server", function () {
   before(function () {
     if (!images || !charts) pend(this, "needs the CSI drivers' images in LAB_IMAGES and their charts in LAB_CHARTS");
   });
-  withNewHosts({ ...COMPACT, without: [...(COMPACT.without ?? []), "metrics"], workers: 1, vm: [VM], vmDebian: "13", images, charts });
+  withNewHosts({ ...COMPACT, without: [...(COMPACT.without ?? []), "metrics"], workers: 2, vm: VMS, vmDebian: "13", images, charts });
   let ceph: Ceph;
   let nfs: Nfs;
   const cephImages = async () => (await ceph.shell("rbd ls kubernetes")).split("\n").filter(Boolean);
@@ -98,18 +100,17 @@ describe("volumes on a Ceph cluster and an NFS server", function () {
     await createNamespace(NAMESPACE);
   });
 
-  it("Ceph: a second pod reads what the first has written", async () => {
+  it("Ceph: a pod on another node reads what the first has written", async () => {
     await claim("ceph", "ceph-rbd-ssd", "ReadWriteOnce");
-    await startPod("writer", "ceph");
+    await startPod("writer", "ceph", "w1");
     await inPod("writer", "echo kept >/data/file");
     await deletePods("writer");
-    await eventually(120, async () => assert.equal(await runOn(VM, "ls /sys/bus/rbd/devices"), ""));
     await startPod("reader", "ceph");
     assert.equal(await inPod("reader", "cat /data/file"), "kept");
   });
 
   it("Ceph: a mounted volume grows with its claim", async () => {
-    const mebibytes = async () => Number(await runOn(VM, "df -m --output=size /dev/rbd0 | tail -n 1"));
+    const mebibytes = async () => Number(await runOn("w2", "df -m --output=size /dev/rbd0 | tail -n 1"));
     assert((await mebibytes()) <= 64);
     await claim("ceph", "ceph-rbd-ssd", "ReadWriteOnce", "256Mi");
     await eventually(240, async () => assert((await mebibytes()) > 200));
@@ -123,12 +124,12 @@ describe("volumes on a Ceph cluster and an NFS server", function () {
     assert.deepEqual(await cephImages(), []);
   });
 
-  it("NFS: two pods share a volume", async () => {
+  it("NFS: pods on two nodes share a volume", async () => {
     // The controller mounts the share too.
     await kubectl("cordon", ...MASTERS);
-    await kubectl("-n", "csi-driver-nfs", "delete", "pod", "-l", "app=csi-nfs-controller", `--field-selector=spec.nodeName!=${VM}`);
+    await kubectl("-n", "csi-driver-nfs", "delete", "pod", "-l", "app=csi-nfs-controller", "--field-selector=spec.nodeName!=w1,spec.nodeName!=w2");
     await claim("nfs", "nfs-client", "ReadWriteMany");
-    await Promise.all([startPod("one", "nfs"), startPod("other", "nfs")]);
+    await Promise.all([startPod("one", "nfs", "w1"), startPod("other", "nfs")]);
     await inPod("one", "echo shared >/data/file");
     assert.equal(await inPod("other", "cat /data/file"), "shared");
   });
@@ -139,14 +140,30 @@ describe("volumes on a Ceph cluster and an NFS server", function () {
     assert.deepEqual(await readdir(nfs.directory), [volume]);
     await deleteVolume(volume);
     assert.equal(await readFile(join(nfs.directory, `archived-${volume}`, "file"), "utf8"), "shared\n");
+    // For the last test, while the controller runs on these two nodes.
+    await claim("last-nfs", "nfs-client", "ReadWriteMany");
+    await waitFor(180, "-n", NAMESPACE, "--for=jsonpath={.status.phase}=Bound", "pvc/last-nfs");
+  });
+
+  it("Ceph: a lost worker that still runs can't write to the volume that has moved", async () => {
+    await kubectl("uncordon", ...MASTERS);
+    await claim("last-ceph", "ceph-rbd-ssd", "ReadWriteOnce");
+    await startPod("lost", "last-ceph", "w1");
+    const write = 'echo lost | dd of="$(findmnt -nfo TARGET /dev/rbd0)/lost" conv=fsync';
+    await runOn("w1", `${write}; systemctl stop kubelet`);
+    await hosts.cut(lab, "w1");
+    await setLost("w1");
+    await up();
+    await startPod("last-ceph", "last-ceph");
+    assert.equal(await inPod("last-ceph", "cat /data/lost"), "lost");
+    await hosts.uncut(lab, "w1");
+    await assert.rejects(runOn("w1", write), /shutdown|Input\/output error|Read-only/);
+    await hosts.kill(lab, "w1");
   });
 
   it("keep their data if `destroy` finds them mounted, and are free for another cluster", async () => {
-    await claim("last-ceph", "ceph-rbd-ssd", "ReadWriteOnce");
-    await claim("last-nfs", "nfs-client", "ReadWriteMany");
-    const names = ["last-ceph", "last-nfs"];
-    await Promise.all(names.map((name) => startPod(name, name)));
-    for (const name of names) await inPod(name, "echo last >/data/file");
+    await startPod("last-nfs", "last-nfs");
+    for (const name of ["last-ceph", "last-nfs"]) await inPod(name, "echo last >/data/file");
     const volume = await volumeOf("last-nfs");
     await destroyAndCheck();
     assert.equal(await readFile(join(nfs.directory, volume, "file"), "utf8"), "last\n");
