@@ -34,16 +34,20 @@ make_disk() {
 
 # boot_vm BASE: runs until the machine is powered off.
 boot_vm() {
-  local address accelerator=(-accel 'tcg,thread=multi' -cpu max)
-  [[ ! $LAB_KVM ]] || accelerator=(-accel kvm -cpu host)
+  local address accelerator=(-accel kvm -cpu host) tuning=''
+  if [[ ! $LAB_KVM ]]; then
+    # All of this saves the emulator work: a CPU without AVX and five levels of page tables, programs at the same addresses at each start, so
+    # that their code is translated once, a clock that is no device, and no guards against faults of real CPUs.
+    accelerator=(-accel 'tcg,thread=multi' -cpu Westmere)
+    tuning="norandmaps nokaslr mitigations=off tsc=reliable tsc_early_khz=$(awk '/^cpu MHz/ { printf "%d", $4 * 1000; exit }' /proc/cpuinfo)"
+  fi
   address="$(<"$dir/address")"
   [[ -e $dir/disk.img ]] || make_disk "$dir/root"
   ip tuntap add "vb-$name" mode tap
   ip link set "vb-$name" master "$bridge" up
-  # In emulation the kernel's guards against faults of real CPUs only cost time.
   exec qemu-system-x86_64 -name "$dir" -machine q35 "${accelerator[@]}" -smp 2 -m 4096 -nodefaults -nographic -serial stdio \
     -kernel "$1"/boot/vmlinuz-* -initrd "$1"/boot/initrd.img-* \
-    -append 'root=/dev/vda rw console=ttyS0 net.ifnames=0 mitigations=off quiet' \
+    -append "root=/dev/vda rw console=ttyS0 net.ifnames=0 quiet $tuning" \
     -drive "file=$dir/disk.img,format=raw,if=virtio,cache=unsafe" -drive "file=$dir/swap.img,format=raw,if=virtio,cache=unsafe" \
     -netdev "tap,id=lab,ifname=vb-$name,script=no,downscript=no" \
     -device "virtio-net-pci,netdev=lab,mac=$(printf '02:00:00:00:02:%02x' "${address##*.}")" -device virtio-rng-pci
