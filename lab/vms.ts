@@ -28,7 +28,9 @@ export function checkVms(shape: Shape): void {
 export async function vmOf(lab: Lab, shape: Shape, host: ShapeHost): Promise<Pick<LabHost, "vm">> {
   if (shape.vm?.includes(host.name) !== true) return {};
   const page = await readFile(join(lab.root, "docs/hosts.md"), "utf8");
-  return { vm: { suite: SUITES[shape.vmDebian ?? "12"], ufw: ufwRules(page, shape, host) } };
+  // One CPU is emulated faster than two, which kubeadm wants of a control plane node.
+  const cpus = [host.role].flat().includes("master") ? 2 : 1;
+  return { vm: { suite: SUITES[shape.vmDebian ?? "12"], cpus, ufw: ufwRules(page, shape, host) } };
 }
 
 /** Serves the packages that `pulumi up` installs on virtual machines. */

@@ -19,7 +19,8 @@ usage: LAB_DIR=… LAB_ID=… host.sh
                        boot; the address is needed the first time
   ssh-network NAME ADDRESS
                        before the first start: a second address, the only one for ssh
-  vm NAME SUITE RULE…  before the first start: a virtual machine, with these rules of ufw
+  vm NAME SUITE CPUS RULE…
+                       before the first start: a virtual machine, with these rules of ufw
   stop NAME            power off
   kill NAME            sudden loss of power; the disk stays
   wipe NAME            the same, and the disk is gone

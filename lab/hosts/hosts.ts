@@ -13,7 +13,7 @@ export interface LabHost {
   /** Share of the machine's processors when all hosts are busy, as a multiple of the kernel's default; 1 if absent. */
   readonly weight?: number;
   /** Makes it a virtual machine, with this suite of Debian and these rules of ufw. */
-  readonly vm?: { readonly suite: string; readonly ufw: readonly string[] };
+  readonly vm?: { readonly suite: string; readonly cpus: number; readonly ufw: readonly string[] };
 }
 
 /** Called with each line of progress. */
@@ -62,7 +62,7 @@ export async function up(lab: Lab, hosts: readonly LabHost[], onProgress?: OnPro
   const starter = async () => {
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
       if (next.sshAddress !== undefined) await host(lab, "ssh-network", next.name, next.sshAddress);
-      if (next.vm) await host(lab, "vm", next.name, next.vm.suite, ...next.vm.ufw);
+      if (next.vm) await host(lab, "vm", next.name, next.vm.suite, String(next.vm.cpus), ...next.vm.ufw);
       await host(lab, "start", next.name, next.address, ...(next.weight ? [String(next.weight)] : []));
       boots.push(boot(next.name).catch(fail));
     }

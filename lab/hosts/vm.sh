@@ -1,10 +1,10 @@
 # Sourced by host.sh: a host that is a virtual machine of QEMU, with Debian's own kernel. Its directory has the file `vm`, with Debian's suite
-# in the first line and a rule of ufw in each further one.
+# in the first line, the number of CPUs in the second, and a rule of ufw in each further one.
 # shellcheck shell=bash disable=SC2154
 
 is_vm() { [[ -e $dir/vm ]]; }
 
-# make_vm SUITE RULE...: takes effect with the host's first start.
+# make_vm SUITE CPUS RULE...: takes effect with the host's first start.
 make_vm() {
   [[ ! -e $dir/address ]] || is_vm || die "$name is a container: npm run lab -- down, then up again"
   mkdir -p "$dir"
@@ -21,7 +21,7 @@ make_disk() {
   printf '%s\n' '[Match]' 'Name=eth0' '[Network]' "Address=$(<"$dir/address")/${gateway#*/}" "Gateway=${gateway%/*}" \
     >"$root/etc/systemd/network/10-lab.network"
   # ufw tries its rules out in the kernel, so it gets a network namespace of its own.
-  tail -n +2 "$dir/vm" | while read -ra rule; do
+  tail -n +3 "$dir/vm" | while read -ra rule; do
     # shellcheck disable=SC2016 # for the inner shell
     unshare --net --mount sh -ec 'mount -t proc proc "$1/proc"; exec chroot "$@"' sh "$root" ufw "${rule[@]}"
   done
@@ -45,7 +45,8 @@ boot_vm() {
   [[ -e $dir/disk.img ]] || make_disk "$dir/root"
   ip tuntap add "vb-$name" mode tap
   ip link set "vb-$name" master "$bridge" up
-  exec qemu-system-x86_64 -name "$dir" -machine q35 "${accelerator[@]}" -smp 2 -m 4096 -nodefaults -nographic -serial stdio \
+  exec qemu-system-x86_64 -name "$dir" -machine q35 "${accelerator[@]}" -smp "$(sed -n 2p "$dir/vm")" -m 4096 \
+    -nodefaults -nographic -serial stdio \
     -kernel "$1"/boot/vmlinuz-* -initrd "$1"/boot/initrd.img-* \
     -append "root=/dev/vda rw console=ttyS0 net.ifnames=0 quiet $tuning" \
     -drive "file=$dir/disk.img,format=raw,if=virtio,cache=unsafe" -drive "file=$dir/swap.img,format=raw,if=virtio,cache=unsafe" \

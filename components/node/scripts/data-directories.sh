@@ -28,12 +28,32 @@ mounts_below() {
   done </proc/self/mounts | sort -r
 }
 
+# ceph_images: prints the numbers of Ceph's devices that are mounted, as a file system or as a raw device.
+ceph_images() {
+  { grep -oE ' (/dev)?/rbd[0-9]+ ' /proc/self/mountinfo || true; } | tr -cd '0-9\n' | sort -u
+}
+
+# unmap_ceph_image NUMBER: while a host maps an image, Ceph's driver neither gives it to another host nor deletes it.
+unmap_ceph_image() {
+  [ -e "/sys/bus/rbd/devices/$1" ] || return 0
+  # The kubelet holds a raw device by a loop device.
+  losetup -nO NAME -j "/dev/rbd$1" 2>/dev/null | xargs -r losetup -d
+  # The module has the one or the other, by its parameter single_major.
+  echo "$1" >/sys/bus/rbd/remove_single_major || echo "$1" >/sys/bus/rbd/remove
+}
+
 # wipe_mounts: unmounts the pods' volumes, root file systems and network namespaces.
 wipe_mounts() {
-  local directory at
+  local directory at images image
+  images=$(ceph_images)
   while read -r directory; do
-    while read -r at; do umount -l "$at" || true; done < <(mounts_below "$directory")
+    # Without -c umount looks at the path first, and waits for ever for a dead NFS server.
+    while read -r at; do umount -lc "$at" || true; done < <(mounts_below "$directory")
   done < <(data_directories)
+  for image in $(comm -23 <(echo "$images") <(ceph_images)); do
+    # The kernel refuses until the ended containers have let go, and the data is written.
+    retry 30 1 unmap_ceph_image "$image" || echo "/dev/rbd$image stays mapped until the next boot" >&3
+  done
   # Namespaces with other names are the operator's.
   for at in /run/netns/cni-*; do
     [ ! -e "$at" ] || umount -l "$at" || true

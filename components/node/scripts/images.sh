@@ -49,26 +49,32 @@ pull_image() {
     outbound timeout $((900 * ${TIMEOUT_FACTOR:-1})) ctr -n k8s.io images pull --local --skip-metadata --hosts-dir /etc/containerd/certs.d "$1"
 }
 
-# pull_patience CODE WORDS: prints for how many seconds a pull is repeated. ctr's last line counts, as it may have tried a mirror before.
-pull_patience() {
-  if server_falters 0 "${2##*$'\n'}"; then
-    echo 120
-  elif grep -qiE "$PULL_REFUSED" <<<"${2##*$'\n'}"; then
-    echo 0
+# pull_fault WORDS: prints why a pull has failed: busy, refused or unreachable. ctr's last line counts, as it may have tried a mirror before.
+pull_fault() {
+  if server_falters 0 "${1##*$'\n'}"; then
+    echo busy
+  elif grep -qiE "$PULL_REFUSED" <<<"${1##*$'\n'}"; then
+    echo refused
   else
-    echo 20
+    echo unreachable
   fi
+}
+
+# pull_patience CODE WORDS: prints for how many seconds a pull is repeated.
+pull_patience() {
+  local -A seconds=([busy]=120 [refused]=0 [unreachable]=20)
+  echo "${seconds[$(pull_fault "$2")]}"
 }
 
 # pull_failed IMAGE CODE WORDS: ends with an error.
 pull_failed() {
   local cause next="check the version, proxy and registries in the config, then pulumi up again"
-  case $(pull_patience "$2" "$3") in
-  120) cause="the registry or a proxy is overloaded, or limits this site's requests" next="pulumi up again, later" ;;
-  0) cause="there is no such version, the registry or mirror lacks it or wants a login, its CA is not in trustedCas, or the disk is full" ;;
+  case $(pull_fault "$3") in
+  busy) cause="the registry or a proxy is overloaded, or limits this site's requests" next="pulumi up again, later" ;;
+  refused) cause="there is no such version, the registry or mirror lacks it or wants a login, its CA is not in trustedCas, or the disk is full" ;;
   *) cause="this host can't reach the registry, or the bundle lacks the image$(outbound_note)" ;;
   esac
-  die "$1 can't be pulled: $(tail -n 1 <<<"${3:-not done after 900 s}" | cut -c1-300)" "$cause" "$next"
+  die "$1 can't be pulled: $(tail -n 1 <<<"${3:-not done in time}" | cut -c1-300)" "$cause" "$next"
 }
 
 # node_old_images: lets the kubelet remove the imported images of other versions of Kubernetes when it needs their room.

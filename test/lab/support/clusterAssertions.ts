@@ -34,8 +34,8 @@ export async function assertMembersOnce(): Promise<void> {
   assert(!members.includes(", true"), members);
 }
 
-/** Fails unless a stacked build is one cluster: only one master ran `kubeadm init`, and all nodes are Ready. */
-export async function assertOneCluster(): Promise<void> {
+/** Fails unless a stacked build is one cluster: only one master ran `kubeadm init`, and all nodes are Ready. An `interrupted` one runs again. */
+export async function assertOneCluster({ interrupted = false } = {}): Promise<void> {
   const { shape } = (await readState(lab))!;
   const names = hostsOf(shape).flatMap(({ name, role }) => (role === "loadbalancer" ? [] : [name]));
   await saveKubeconfig();
@@ -44,7 +44,7 @@ export async function assertOneCluster(): Promise<void> {
   const inits = await Promise.all(
     MASTERS.map((host) => runOn(host, "grep -cx -e '-- init' /var/log/ha-kubernetes/apply.log || true")),
   );
-  // An interrupted `kubeadm init` runs again.
+  if (!interrupted) assert.equal(inits[0], "1", "runs of kubeadm init on m1");
   assert.deepEqual(
     MASTERS.filter((_, i) => inits[i] !== "0"),
     ["m1"],
@@ -67,6 +67,6 @@ export async function finishByRerun(): Promise<TracedStep[]> {
   const before = await caInState();
   const { steps } = await up();
   if (before) assert.equal(await caInState(), before, "a second CA was made");
-  await assertOneCluster();
+  await assertOneCluster({ interrupted: true });
   return steps;
 }

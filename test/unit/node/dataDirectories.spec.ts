@@ -45,6 +45,18 @@ describe("/var/lib/kubelet on a data disk", () => {
     assert.deepEqual([left("kubelet"), left("volume")], [["lost+found", "pods"], ["data"]]);
   });
 
+  it("frees the Ceph images that its pods have mounted, and no others", async () => {
+    const { status, stderr } = await host.run({
+      phase: `${ATTACHED["a bind mount"]}
+        mount -t tmpfs none /sys/bus; mkdir -p /sys/bus/rbd/devices/{3,4}; ln -s /var/unmapped /sys/bus/rbd/remove_single_major
+        mount -t tmpfs /dev/rbd3 /var/lib/kubelet/pods/a/volume; mount -t tmpfs /dev/rbd4 /var/cache
+        wipe_mounts`,
+      shell: ["node/scripts/data-directories.sh"],
+    });
+    assert.equal(status, 0, stderr);
+    assert.equal(host.read("/var/unmapped"), "3\n");
+  });
+
   for (const [title, container, before, cleans] of [
     ["has its unused images removed", false, ":", true],
     ["is not cleaned in a container, which shares the disk", true, ":", false],

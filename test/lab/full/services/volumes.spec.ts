@@ -20,6 +20,8 @@ const { LAB_IMAGES: images = "", LAB_CHARTS: charts = "" } = process.env;
 /** The hosts whose kernels have the clients of Ceph and NFS. */
 const VMS = ["w1", "w2"];
 const NAMESPACE = "volumes";
+/** The claim that pods get as a device. */
+const RAW = "raw";
 
 const inTest = (...args: string[]) => kubectl("-n", NAMESPACE, ...args);
 const inPod = async (pod: string, command: string) => (await inTest("exec", pod, "--", "sh", "-c", command)).trim();
@@ -27,7 +29,7 @@ const volumeOf = (claim: string) => inTest("get", "pvc", claim, "-o", "jsonpath=
 const deletePods = (...pods: string[]) => inTest("delete", "pod", ...pods, "--grace-period=1", "--wait=false");
 
 function claim(name: string, storageClassName: string, mode: string, storage = "64Mi"): Promise<string> {
-  const spec = { storageClassName, accessModes: [mode], resources: { requests: { storage } } };
+  const spec = { storageClassName, volumeMode: name === RAW ? "Block" : "Filesystem", accessModes: [mode], resources: { requests: { storage } } };
   const metadata = { name, namespace: NAMESPACE };
   return apply(JSON.stringify({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec }));
 }
@@ -43,7 +45,9 @@ async function startPod(name: string, claimName: string, node = "w2"): Promise<v
         image: CHECK_IMAGE,
         command: ["sleep", "9999"],
         securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
-        volumeMounts: [{ name: "data", mountPath: "/data" }],
+        ...(claimName === RAW
+          ? { volumeDevices: [{ name: "data", devicePath: "/data" }] }
+          : { volumeMounts: [{ name: "data", mountPath: "/data" }] }),
       },
     ],
     volumes: [{ name: "data", persistentVolumeClaim: { claimName } }],
@@ -162,13 +166,14 @@ describe("volumes on a Ceph cluster and an NFS server", function () {
   });
 
   it("keep their data if `destroy` finds them mounted, and are free for another cluster", async () => {
-    await startPod("last-nfs", "last-nfs");
+    const [image] = await cephImages();
+    await claim(RAW, "ceph-rbd-ssd", "ReadWriteOnce");
+    await Promise.all([startPod("last-nfs", "last-nfs"), startPod(RAW, RAW)]);
     for (const name of ["last-ceph", "last-nfs"]) await inPod(name, "echo last >/data/file");
     const volume = await volumeOf("last-nfs");
     await destroyAndCheck();
     assert.equal(await readFile(join(nfs.directory, volume, "file"), "utf8"), "last\n");
-    const [image] = await cephImages();
     assert.equal(await ceph.shell(`rbd export kubernetes/${image} image 2>&-; debugfs -R 'cat file' image 2>&-`), "last");
-    assert.match(await ceph.shell(`rbd status kubernetes/${image}`), /Watchers: none/);
+    for (const name of await cephImages()) assert.match(await ceph.shell(`rbd status kubernetes/${name}`), /Watchers: none/);
   });
 });
