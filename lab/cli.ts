@@ -9,7 +9,6 @@ import { passThrough } from "./run";
 import { DEFAULT_SHAPE, hostsOf, PARTS, type Part, type Shape } from "./labHosts";
 import { engineOf, readState, up } from "./up";
 import { status } from "./status";
-import { SUITES } from "./vms";
 
 const lab = thisLab();
 const program = new Command("lab")
@@ -39,8 +38,7 @@ program
     ).choices(["bundle", "upstream"]),
   )
   .option("--ssh-network", "reach the hosts by ssh over a second network only")
-  .option("--vm <host...>", "boot these hosts as virtual machines, with Debian's kernel and ufw")
-  .addOption(new Option("--vm-debian <release>", "Debian on them (default: 12)").choices(Object.keys(SUITES)))
+  .option("--vm <host...>", "boot these hosts as virtual machines: w1 has Debian 12, w1:13 Debian 13")
   .option("--images <dir>", "directory of image archives (*.tar, as docker save writes them)", typedPath)
   .option("--charts <dir>", "directory of chart files under upstream's names", typedPath)
   .addOption(

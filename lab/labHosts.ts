@@ -25,10 +25,8 @@ export interface Shape {
   readonly onlyWebApp?: boolean;
   /** Whether ssh has a network of its own, 192.168.11.0/24; the machine then reaches no sshd at a node's address. */
   readonly sshNetwork?: boolean;
-  /** Names of the hosts that are virtual machines. */
+  /** Hosts that are virtual machines, each as NAME for Debian 12, or as NAME:13. */
   readonly vm?: readonly string[];
-  /** Debian's release on them; 12 by default. */
-  readonly vmDebian?: "12" | "13";
   /** Version of Kubernetes, one of those that lab/tools pins; the package's default by default. */
   readonly kubernetes?: string | undefined;
   /** Pod network; kube-router by default, whose image the lab can build. */

@@ -10,6 +10,7 @@ import { pend } from "../../../unit/support/programs";
 import { assertChecksPassed } from "../../support/checks";
 import { COMPACT, MASTERS, withNewHosts } from "../../support/cluster";
 import { destroyAndCheck } from "../../support/destroy";
+import { ha } from "../../support/ha";
 import { setLost } from "../../support/hostLines";
 import { apply, createNamespace, kubectl, waitFor } from "../../support/kubectl";
 import { editConfig, lab, runOn, saveKubeconfig, up } from "../../support/lab";
@@ -19,6 +20,8 @@ const { LAB_IMAGES: images = "", LAB_CHARTS: charts = "" } = process.env;
 
 /** The hosts whose kernels have the clients of Ceph and NFS. */
 const VMS = ["w1", "w2"];
+const SHAPE = { ...COMPACT, workers: 2, vm: ["w1:12", "w2:13"] };
+const WITH_DRIVERS = images !== "" && charts !== "";
 const NAMESPACE = "volumes";
 /** The claim that pods get as a device. */
 const RAW = "raw";
@@ -76,33 +79,66 @@ async function cephCommands(): Promise<string> {
   return /```sh\n(ceph osd pool create[^`]*)```/.exec(page)?.[1] ?? assert.fail("the page makes no pool");
 }
 
-describe("volumes on a Ceph cluster and an NFS server", function () {
-  this.timeout(0);
-  before(function () {
-    if (!images || !charts) pend(this, "needs the CSI drivers' images in LAB_IMAGES and their charts in LAB_CHARTS");
-  });
-  withNewHosts({ ...COMPACT, without: [...(COMPACT.without ?? []), "metrics"], workers: 2, vm: VMS, vmDebian: "13", images, charts });
-  let ceph: Ceph;
-  let nfs: Nfs;
-  const cephImages = async () => (await ceph.shell("rbd ls kubernetes")).split("\n").filter(Boolean);
+let ceph: Ceph;
+let nfs: Nfs;
+/** The Ceph image and the NFS volume that outlive the cluster. */
+let image: string | undefined, lastVolume: string;
+const cephImages = async () => (await ceph.shell("rbd ls kubernetes")).split("\n").filter(Boolean);
 
-  it("get their drivers from the first `up`", async () => {
-    [ceph, nfs] = [await serveCeph(lab), await serveNfs(lab)];
-    await ceph.shell(await cephCommands());
-    const input = await ceph.shell("ceph auth get-key client.kubernetes");
-    await (await engineOf(lab)).pulumi(["config", "set", "--secret", "cephKey"], { input });
-    await editConfig((cluster) => {
-      cluster["storage"] = {
-        ceph: { clusterId: ceph.clusterId, monitors: ceph.monitors, pool: "kubernetes", keySecret: "cephKey" },
-        nfs: { server: nfs.server, share: nfs.share },
-        // The checks mount a volume of the default class, on any node.
-        defaultClass: "local-path",
-      };
-    });
+async function addStorage(): Promise<void> {
+  [ceph, nfs] = [await serveCeph(lab), await serveNfs(lab)];
+  await ceph.shell(await cephCommands());
+  const input = await ceph.shell("ceph auth get-key client.kubernetes");
+  await (await engineOf(lab)).pulumi(["config", "set", "--secret", "cephKey"], { input });
+  await editConfig((cluster) => {
+    cluster["storage"] = {
+      ceph: { clusterId: ceph.clusterId, monitors: ceph.monitors, pool: "kubernetes", keySecret: "cephKey" },
+      nfs: { server: nfs.server, share: nfs.share },
+      // The checks mount a volume of the default class, on any node.
+      defaultClass: "local-path",
+    };
+  });
+}
+
+function needDrivers(): void {
+  before(function () {
+    if (!WITH_DRIVERS) pend(this, "needs the CSI drivers' images in LAB_IMAGES and their charts in LAB_CHARTS");
+  });
+}
+
+const swap = (host: string) => runOn(host, "swapon --noheadings --show=NAME");
+const firewall = () => runOn("w2", "iptables -S | sort");
+let rules: string;
+
+describe("workers that are virtual machines with ufw", function () {
+  this.timeout(0);
+  withNewHosts({ ...SHAPE, ...(WITH_DRIVERS && { images, charts }) });
+
+  it("have Debian 12 and 13, cgroup v2, swap, and not yet the packages", async () => {
+    const facts = ". /etc/os-release; echo $VERSION_ID $(stat -fc %T /sys/fs/cgroup) $(command -v socat jq)";
+    assert.deepEqual(await Promise.all(VMS.map((host) => runOn(host, facts))), ["12 cgroup2fs", "13 cgroup2fs"]);
+    assert.equal(await swap("w1"), "/dev/vdb");
+    rules = await firewall();
+    assert.match(rules, /^-P INPUT DROP$/m);
+  });
+
+  it("join a cluster that passes its checks", async () => {
+    if (WITH_DRIVERS) await addStorage();
     assertChecksPassed(await up());
     await saveKubeconfig();
     await createNamespace(NAMESPACE);
   });
+
+  it("work again after `ha reboot`, without swap", async () => {
+    const { code, output } = await ha("reboot", "w1");
+    assert.equal(code, 0, output);
+    assert.deepEqual(await Promise.all(VMS.map(swap)), ["", ""]);
+  });
+});
+
+describe("volumes on a Ceph cluster and an NFS server", function () {
+  this.timeout(0);
+  needDrivers();
 
   it("Ceph: a pod on another node reads what the first has written", async () => {
     await claim("ceph", "ceph-rbd-ssd", "ReadWriteOnce");
@@ -165,14 +201,30 @@ describe("volumes on a Ceph cluster and an NFS server", function () {
     await hosts.kill(lab, "w1");
   });
 
-  it("keep their data if `destroy` finds them mounted, and are free for another cluster", async () => {
-    const [image] = await cephImages();
+  it("are mounted side by side, also a raw device", async () => {
+    [image] = await cephImages();
     await claim(RAW, "ceph-rbd-ssd", "ReadWriteOnce");
     await Promise.all([startPod("last-nfs", "last-nfs"), startPod(RAW, RAW)]);
     for (const name of ["last-ceph", "last-nfs"]) await inPod(name, "echo last >/data/file");
-    const volume = await volumeOf("last-nfs");
+    lastVolume = await volumeOf("last-nfs");
+  });
+});
+
+describe("`destroy`", function () {
+  this.timeout(0);
+
+  it("wipes the virtual machines, and leaves their firewall", async () => {
     await destroyAndCheck();
-    assert.equal(await readFile(join(nfs.directory, volume, "file"), "utf8"), "last\n");
+    assert.equal(await firewall(), rules);
+  });
+});
+
+describe("volumes that `destroy` has found mounted", function () {
+  this.timeout(0);
+  needDrivers();
+
+  it("keep their data, and are free for another cluster", async () => {
+    assert.equal(await readFile(join(nfs.directory, lastVolume, "file"), "utf8"), "last\n");
     assert.equal(await ceph.shell(`rbd export kubernetes/${image} image 2>&-; debugfs -R 'cat file' image 2>&-`), "last");
     for (const name of await cephImages()) assert.match(await ceph.shell(`rbd status kubernetes/${name}`), /Watchers: none/);
   });
