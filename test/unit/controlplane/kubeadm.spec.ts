@@ -19,6 +19,7 @@ import { labTool } from "../support/tools";
 
 const EXTERNAL = parseCluster(goodConfig());
 const STACKED = parseCluster(without(["etcd-1", "etcd-2", "etcd-3"], goodConfig({ topology: "stacked" })));
+const SLOW = parseCluster(goodConfig({ timeoutFactor: 3 }));
 
 interface Arguments {
   extraArgs: { name: string; value: string }[];
@@ -40,6 +41,7 @@ interface Document {
     ignorePreflightErrors: string[];
   };
   discovery: object;
+  timeouts?: Record<string, string>;
   mode: string;
 }
 
@@ -195,6 +197,14 @@ describe("kubeadm's configuration", () => {
     assert.deepEqual(of("InitConfiguration").nodeRegistration.ignorePreflightErrors, []);
   });
 
+  it("waits longer by timeoutFactor, also where kubeadm's default holds", () => {
+    const timeouts = (text: string) => [...documents(text).values()][0]?.timeouts ?? {};
+    assert.equal(timeouts(initConfig(SLOW))["kubernetesAPICall"], "720s");
+    assert.equal(timeouts(masterJoinConfig(SLOW))["discovery"], "90s");
+    assert.equal(timeouts(workerJoinConfig(SLOW))["tlsBootstrap"], "900s");
+    assert.deepEqual(timeouts(workerJoinConfig(EXTERNAL)), {});
+  });
+
   it("accepts a separate disk for stacked etcd, with the folder that ext4 creates", () => {
     const ignored = (text: string) =>
       [...documents(text).values()][0]?.nodeRegistration.ignorePreflightErrors;
@@ -250,6 +260,7 @@ describe("kubeadm's configuration", () => {
       "init with stacked etcd": initConfig(STACKED),
       "join of a control plane node": masterJoinConfig(EXTERNAL),
       "join of a worker": workerJoinConfig(EXTERNAL),
+      "join of a slow worker": workerJoinConfig(SLOW),
       "token of a worker": workerTokenConfig(EXTERNAL),
     };
     for (const [title, text] of Object.entries(cases)) {

@@ -179,6 +179,12 @@ describe("lib.sh", () => {
       );
     });
 
+    it("takes longer by TIMEOUT_FACTOR", async () => {
+      const late = "try() { SECONDS=$((SECONDS + 1000)); echo try; false; }\n retry 1500 0 try || true";
+      assert.equal(await log(late), "try\n".repeat(2));
+      assert.equal(await log(`TIMEOUT_FACTOR=3\n ${late}`), "try\n".repeat(5));
+    });
+
     it("gives up when the time is over", async () => {
       assert.match(await log("retry 1 0.2 false || echo over"), /^over\n$/);
     });

@@ -22,7 +22,8 @@ describe("the lab's virtual machines", () => {
     assert(opened(COMPACT_SHAPE, "m1").includes("2379"));
   });
 
-  it("must be hosts of the lab", () => {
+  it("must be hosts of the lab, with a release of Debian that it has", () => {
     assert.throws(() => checkVms({ ...COMPACT_SHAPE, vm: ["w1"] }), /w1.*m1, m2, m3/);
+    assert.throws(() => checkVms({ ...COMPACT_SHAPE, vm: ["m1:11"] }), /m1:13/);
   });
 });
