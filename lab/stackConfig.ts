@@ -64,7 +64,7 @@ export async function writeStackConfig(lab: Lab, shape: Shape, bundle: string, f
     // SystemVerification needs cgroup v2 and a kernel config, which systemd-nspawn hosts may not have. NumCPU needs two
     // processors, and the hosts share those of the machine.
     ignorePreflightErrors: ["SystemVerification", ...(availableParallelism() < 2 ? ["NumCPU"] : [])],
-    // Programs run about 12 times slower in emulation.
+    // Emulation is slow.
     ...(shape.vm !== undefined && { timeoutFactor: 5 }),
     hosts,
   };

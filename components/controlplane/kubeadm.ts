@@ -98,7 +98,7 @@ export function workerTokenConfig(cluster: ClusterSpec): string {
   return documents(
     {
       ...kubeadm("InitConfiguration"),
-      bootstrapTokens: [{ token: "@token@", ttl: "15m0s", description: "join of @host@" }],
+      bootstrapTokens: [{ token: "@token@", ttl: `${timeoutOf(cluster, 15)}m0s`, description: "join of @host@" }],
     },
     // Without a version kubeadm asks the internet for the newest one.
     { ...kubeadm("ClusterConfiguration"), kubernetesVersion: `v${cluster.versions.kubernetes}` },
@@ -116,9 +116,8 @@ const INIT_TIMEOUTS = { kubernetesAPICall: 240 };
 /** Half a minute to find the API, as the script repeats the join and logs each error. kubeadm's default is 5 minutes. */
 const JOIN_TIMEOUTS = { discovery: 30 };
 
-/** kubeadm's own timeouts, in seconds. */
+/** kubeadm's own timeouts, in seconds. Not `controlPlaneComponentHealthCheck`: it is in the static pods' probes, so another value restarts them. */
 const DEFAULT_TIMEOUTS = {
-  controlPlaneComponentHealthCheck: 240,
   kubeletHealthCheck: 240,
   kubernetesAPICall: 60,
   etcdAPICall: 120,

@@ -5,6 +5,7 @@ import { retry } from "../host/retry";
 import { etcdRole } from "../spec/hosts/etcdHosts";
 import { hasRole, rolesOf, scriptRoles } from "../spec/hosts/roles";
 import { quorum } from "../spec/quorum";
+import { timeoutOf } from "../spec/timeoutFactor";
 import { API_SERVER_PORT, HAPROXY_SOCKET } from "../spec/wellKnown";
 import { etcdctl } from "./etcdMember";
 import { namesOf, type Hosts } from "./hosts";
@@ -46,7 +47,7 @@ export async function gate(
       const reason = await whyNotWithout(remote, duty, hosts);
       if (reason === undefined) return;
       if (seconds > 0 && (await problemOf(remote, duty)) === undefined) worked = Date.now();
-      if (seconds > 0 && Date.now() - worked > DOWN_SECONDS * 1000) return;
+      if (seconds > 0 && Date.now() - worked > timeoutOf(hosts.access, DOWN_SECONDS) * 1000) return;
       throw new AdvisedError({
         seen: `refused: ${remote.host.name} can't be taken out of service, as ${reason}`,
         next: "ha health",

@@ -7,7 +7,7 @@ export const timeoutFactorSchema = z
   .min(1)
   .max(20)
   .optional()
-  .meta(about("Multiplies the timeouts of `up` and `ha`, for [slow hosts](hosts.md#slow-hosts).", "1"));
+  .meta(about("Multiplies timeouts, for [slow hosts](hosts.md#slow-hosts).", "1"));
 
 /** A cluster, or what `ha` knows of one. */
 export interface WithTimeoutFactor {
@@ -15,9 +15,9 @@ export interface WithTimeoutFactor {
   readonly timeoutFactor?: number | undefined;
 }
 
-/** A timeout in seconds, as it is for this cluster. */
-export function timeoutOf({ timeoutFactor = 1 }: WithTimeoutFactor, seconds: number): number {
-  return seconds * timeoutFactor;
+/** A timeout, as it is for this cluster. */
+export function timeoutOf({ timeoutFactor = 1 }: WithTimeoutFactor, time: number): number {
+  return time * timeoutFactor;
 }
 
 /** The factor as a variable of a script. */

@@ -23,7 +23,7 @@ const READY_SECONDS = 300;
 export async function rebootHost(remote: Remote, run: Run): Promise<void> {
   const { hosts, progress } = run;
   await progress.stage(`${remote.host.name} answers by ssh`, () =>
-    retry(ANSWER_SECONDS, () => startOf(remote)),
+    retry(timeoutOf(hosts.access, ANSWER_SECONDS), () => startOf(remote)),
   );
   await takeTurn(run, {
     remotes: [remote],
@@ -40,7 +40,7 @@ export async function rebootHost(remote: Remote, run: Run): Promise<void> {
 async function restart(remote: Remote, { hosts, progress }: Run): Promise<void> {
   const { name, role } = remote.host;
   await progress.stage(`${name} rebooted`, async () => {
-    const before = await retry(ANSWER_SECONDS, () => startOf(remote));
+    const before = await retry(timeoutOf(hosts.access, ANSWER_SECONDS), () => startOf(remote));
     if (role !== "loadbalancer" && hasRole(remote.host, "loadbalancer"))
       await runPhase(remote, "hand_over", {}, { role: "loadbalancer" });
     try {

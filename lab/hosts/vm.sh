@@ -15,8 +15,8 @@ make_vm() {
 make_disk() {
   local root="$1" rule
   mkdir -p "$LAB_DIR/mirror"
-  rm -rf "${LAB_DIR:?}/mirror/$name"
-  mv "$root/var/cache/lab-mirror" "$LAB_DIR/mirror/$name"
+  cp -rT "$(<"$dir/base")/var/cache/lab-mirror" "$LAB_DIR/mirror/$name"
+  rm -rf "$root/var/cache/lab-mirror"
   printf 'deb [trusted=yes] http://%s:8002/%s ./\n' "${gateway%/*}" "$name" >"$root/etc/apt/sources.list"
   printf '%s\n' '[Match]' 'Name=eth0' '[Network]' "Address=$(<"$dir/address")/${gateway#*/}" "Gateway=${gateway%/*}" \
     >"$root/etc/systemd/network/10-lab.network"

@@ -82,7 +82,7 @@ end_programs() {
   shift
   names="^($(tr ' ' '|' <<<"$*"))( |\$)"
   pkill --ns 1 --nslist net -f "$names" || return 0
-  retry "$seconds" 0.1 programs_ended "$names" || pkill -9 --ns 1 --nslist net -f "$names" || true
+  retry_briefly "$seconds" 0.1 programs_ended "$names" || pkill -9 --ns 1 --nslist net -f "$names" || true
   retry 10 0.1 programs_ended "$names"
 }
 

@@ -81,8 +81,8 @@ set_proxy_mode() {
 
 # await_proxy MODE EDITION: waits for the rollout, and lets it go on in batches when it has passed the first node. Prints why it fails.
 await_proxy() {
-  local state updated=0 now pod node since=$SECONDS
-  while [ $((SECONDS - since)) -lt 120 ]; do
+  local state updated=0 now pod node since=$SECONDS seconds=$((120 * ${TIMEOUT_FACTOR:-1}))
+  while [ $((SECONDS - since)) -lt "$seconds" ]; do
     read -r state now pod node <<<"$(proxy_state "$2")"
     case $state in
     done) return 0 ;;
@@ -97,7 +97,7 @@ await_proxy() {
     esac
     sleep 3
   done
-  echo "the rollout of kube-proxy in mode $1 has made no progress for 120 s, after $updated nodes"
+  echo "the rollout of kube-proxy in mode $1 has made no progress for $seconds s, after $updated nodes"
   return 1
 }
 

@@ -46,8 +46,8 @@ main() {
   install -d -m 0700 "$LOG_DIR"
   exec 3>&1 4>&2 9>"$lock"
   # Waits for another run on this host, which may still go on after its `pulumi up` was killed.
-  flock -w 600 9 || {
-    echo "${param[host]}: another run of ha-kubernetes has held $lock for 10 minutes. Next: see what runs there: pgrep -af ha-kubernetes-" >&4
+  flock -w $((600 * ${TIMEOUT_FACTOR:-1})) 9 || {
+    echo "${param[host]}: another run of ha-kubernetes has held $lock for $((10 * ${TIMEOUT_FACTOR:-1})) minutes. Next: see what runs there: pgrep -af ha-kubernetes-" >&4
     exit 75
   }
   log=$LOG_DIR/$phase.log
@@ -156,10 +156,14 @@ finish() {
   exit "$1"
 }
 
-# retry SECONDS PAUSE COMMAND...: repeats a command until it succeeds; fails when the time is over. TIMEOUT_FACTOR is the config's
-# `timeoutFactor`.
+# retry SECONDS PAUSE COMMAND...: repeats a command until it succeeds; fails when the time is over, which the config's `timeoutFactor` multiplies.
 retry() {
-  local end=$((SECONDS + $1 * ${TIMEOUT_FACTOR:-1})) pause=$2
+  retry_briefly $(($1 * ${TIMEOUT_FACTOR:-1})) "${@:2}"
+}
+
+# retry_briefly SECONDS PAUSE COMMAND...: the same without that factor, for a wait during which clients are not served.
+retry_briefly() {
+  local end=$((SECONDS + $1)) pause=$2
   shift 2
   until "$@"; do
     [ "$SECONDS" -lt "$end" ] || return 1

@@ -62,7 +62,7 @@ phase_wipe() {
   step "vip" lb_hand_over
   # Keepalived first, so that the peer has the VIP before HAProxy closes its connections.
   systemctl disable --quiet --now keepalived.service 2>/dev/null || true
-  if ! retry 5 0.3 lb_not_needed; then
+  if ! retry_briefly 5 0.3 lb_not_needed; then
     systemctl enable --quiet --now keepalived.service
     # `pulumi destroy` wipes the API servers at the same time, which takes longer on busy hosts. Meanwhile this host serves again.
     retry 60 1 lb_api_is_gone || die "this host was not wiped, as no other load balancer takes the VIP $LB_VIP" \

@@ -16,6 +16,7 @@ import { apply, createNamespace, kubectl, waitFor } from "../../support/kubectl"
 import { editConfig, lab, runOn, saveKubeconfig, up } from "../../support/lab";
 import { eventually } from "../../support/timeouts";
 
+// Ceph's node plugin runs on the containers too, and exits if `modprobe rbd` fails. In its image that command has to succeed there.
 const { LAB_IMAGES: images = "", LAB_CHARTS: charts = "" } = process.env;
 
 /** The hosts whose kernels have the clients of Ceph and NFS. */
@@ -189,7 +190,7 @@ describe("volumes on a Ceph cluster and an NFS server", function () {
     await kubectl("uncordon", ...MASTERS);
     await claim("last-ceph", "ceph-rbd-ssd", "ReadWriteOnce");
     await startPod("lost", "last-ceph", "w1");
-    const write = 'echo lost | dd of="$(findmnt -nfo TARGET /dev/rbd0)/lost" conv=fsync';
+    const write = 'echo lost | timeout -s KILL 300 dd of="$(findmnt -nfo TARGET /dev/rbd0)/lost" conv=fsync';
     await runOn("w1", `${write}; systemctl stop kubelet`);
     await hosts.cut(lab, "w1");
     await setLost("w1");
@@ -225,7 +226,7 @@ describe("volumes that `destroy` has found mounted", function () {
 
   it("keep their data, and are free for another cluster", async () => {
     assert.equal(await readFile(join(nfs.directory, lastVolume, "file"), "utf8"), "last\n");
-    assert.equal(await ceph.shell(`rbd export kubernetes/${image} image 2>&-; debugfs -R 'cat file' image 2>&-`), "last");
+    assert.equal(await ceph.shell(`rbd export --no-progress kubernetes/${image} image; debugfs -R 'cat file' image 2>/dev/null`), "last");
     for (const name of await cephImages()) assert.match(await ceph.shell(`rbd status kubernetes/${name}`), /Watchers: none/);
   });
 });
