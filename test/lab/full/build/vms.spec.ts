@@ -11,7 +11,7 @@ import { assertChecksPassed } from "../../support/checks";
 import { COMPACT, MASTERS, withNewHosts } from "../../support/cluster";
 import { destroyAndCheck } from "../../support/destroy";
 import { ha } from "../../support/ha";
-import { setLost } from "../../support/hostLines";
+import { deleteLines } from "../../support/hostLines";
 import { apply, createNamespace, kubectl, waitFor } from "../../support/kubectl";
 import { editConfig, lab, runOn, saveKubeconfig, up } from "../../support/lab";
 import { eventually } from "../../support/timeouts";
@@ -19,7 +19,7 @@ import { eventually } from "../../support/timeouts";
 // Ceph's node plugin runs on the containers too, and exits if `modprobe rbd` fails. In its image that command has to succeed there.
 const { LAB_IMAGES: images = "", LAB_CHARTS: charts = "" } = process.env;
 
-/** The hosts whose kernels have the clients of Ceph and NFS. */
+/** Two CPUs emulate one node, but not two. So w2 is the node, and w1 stays outside of the cluster, as another client of Ceph. */
 const VMS = ["w1", "w2"];
 const SHAPE = { ...COMPACT, workers: 2, vm: ["w1:12", "w2:13"] };
 const WITH_DRIVERS = images !== "" && charts !== "";
@@ -39,9 +39,9 @@ function claim(name: string, storageClassName: string, mode: string, storage = "
 }
 
 /** Starts a pod that is not root, with the claim at /data. */
-async function startPod(name: string, claimName: string, node = "w2"): Promise<void> {
+async function startPod(name: string, claimName: string): Promise<void> {
   const spec = {
-    nodeSelector: { "kubernetes.io/hostname": node },
+    nodeSelector: { "kubernetes.io/hostname": "w2" },
     securityContext: { runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000, seccompProfile: { type: "RuntimeDefault" } },
     containers: [
       {
@@ -111,29 +111,30 @@ const swap = (host: string) => runOn(host, "swapon --noheadings --show=NAME");
 const firewall = () => runOn("w2", "iptables -S | sort");
 let rules: string;
 
-describe("workers that are virtual machines with ufw", function () {
+describe("virtual machines with ufw", function () {
   this.timeout(0);
   withNewHosts({ ...SHAPE, ...(WITH_DRIVERS && { images, charts }) });
 
   it("have Debian 12 and 13, cgroup v2, swap, and not yet the packages", async () => {
     const facts = ". /etc/os-release; echo $VERSION_ID $(stat -fc %T /sys/fs/cgroup) $(command -v socat jq)";
     assert.deepEqual(await Promise.all(VMS.map((host) => runOn(host, facts))), ["12 cgroup2fs", "13 cgroup2fs"]);
-    assert.equal(await swap("w1"), "/dev/vdb");
+    assert.equal(await swap("w2"), "/dev/vdb");
     rules = await firewall();
     assert.match(rules, /^-P INPUT DROP$/m);
   });
 
-  it("join a cluster that passes its checks", async () => {
+  it("one joins a cluster that passes its checks", async () => {
+    await deleteLines("w1");
     if (WITH_DRIVERS) await addStorage();
     assertChecksPassed(await up());
     await saveKubeconfig();
     await createNamespace(NAMESPACE);
   });
 
-  it("work again after `ha reboot`, without swap", async () => {
-    const { code, output } = await ha("reboot", "w1");
+  it("it works again after `ha reboot`, without swap", async () => {
+    const { code, output } = await ha("reboot", "w2");
     assert.equal(code, 0, output);
-    assert.deepEqual(await Promise.all(VMS.map(swap)), ["", ""]);
+    assert.equal(await swap("w2"), "");
   });
 });
 
@@ -141,11 +142,12 @@ describe("volumes on a Ceph cluster and an NFS server", function () {
   this.timeout(0);
   needDrivers();
 
-  it("Ceph: a pod on another node reads what the first has written", async () => {
+  it("Ceph: a second pod reads what the first has written", async () => {
     await claim("ceph", "ceph-rbd-ssd", "ReadWriteOnce");
-    await startPod("writer", "ceph", "w1");
+    await startPod("writer", "ceph");
     await inPod("writer", "echo kept >/data/file");
     await deletePods("writer");
+    await eventually(240, async () => assert.equal(await runOn("w2", "ls /sys/bus/rbd/devices"), ""));
     await startPod("reader", "ceph");
     assert.equal(await inPod("reader", "cat /data/file"), "kept");
   });
@@ -165,12 +167,12 @@ describe("volumes on a Ceph cluster and an NFS server", function () {
     assert.deepEqual(await cephImages(), []);
   });
 
-  it("NFS: pods on two nodes share a volume", async () => {
+  it("NFS: two pods share a volume", async () => {
     // The controller mounts the share too.
     await kubectl("cordon", ...MASTERS);
-    await kubectl("-n", "csi-driver-nfs", "delete", "pod", "-l", "app=csi-nfs-controller", "--field-selector=spec.nodeName!=w1,spec.nodeName!=w2");
+    await kubectl("-n", "csi-driver-nfs", "delete", "pod", "-l", "app=csi-nfs-controller", "--field-selector=spec.nodeName!=w2");
     await claim("nfs", "nfs-client", "ReadWriteMany");
-    await Promise.all([startPod("one", "nfs", "w1"), startPod("other", "nfs")]);
+    await Promise.all([startPod("one", "nfs"), startPod("other", "nfs")]);
     await inPod("one", "echo shared >/data/file");
     assert.equal(await inPod("other", "cat /data/file"), "shared");
   });
@@ -181,29 +183,31 @@ describe("volumes on a Ceph cluster and an NFS server", function () {
     assert.deepEqual(await readdir(nfs.directory), [volume]);
     await deleteVolume(volume);
     assert.equal(await readFile(join(nfs.directory, `archived-${volume}`, "file"), "utf8"), "shared\n");
-    // For the last test, while the controller runs on these two nodes.
+    // For the last test, while the controller runs on w2.
     await claim("last-nfs", "nfs-client", "ReadWriteMany");
     await waitFor(180, "-n", NAMESPACE, "--for=jsonpath={.status.phase}=Bound", "pvc/last-nfs");
   });
 
-  it("Ceph: a lost worker that still runs can't write to the volume that has moved", async () => {
+  it("Ceph: a host that is cut off can't write any more after the volume has moved", async () => {
     await kubectl("uncordon", ...MASTERS);
     await claim("last-ceph", "ceph-rbd-ssd", "ReadWriteOnce");
-    await startPod("lost", "last-ceph", "w1");
-    const write = 'echo lost | timeout -s KILL 300 dd of="$(findmnt -nfo TARGET /dev/rbd0)/lost" conv=fsync';
-    await runOn("w1", `${write}; systemctl stop kubelet`);
+    await startPod("first", "last-ceph");
+    await deletePods("first");
+    await eventually(240, async () => assert.equal(await runOn("w2", "ls /sys/bus/rbd/devices"), ""));
+    [image] = await cephImages();
+    // As the driver maps it.
+    const key = await ceph.shell("ceph auth get-key client.kubernetes");
+    const map = `${ceph.monitors.join()} name=kubernetes,secret=${key} kubernetes ${image}`;
+    const write = "echo lost | timeout -s KILL 300 dd of=/mnt/lost conv=fsync";
+    await runOn("w1", `modprobe rbd && echo '${map}' >/sys/bus/rbd/add_single_major && mount /dev/rbd0 /mnt && ${write}`);
     await hosts.cut(lab, "w1");
-    await setLost("w1");
-    await up();
     await startPod("last-ceph", "last-ceph");
     assert.equal(await inPod("last-ceph", "cat /data/lost"), "lost");
     await hosts.uncut(lab, "w1");
     await assert.rejects(runOn("w1", write), /shutdown|Input\/output error|Read-only/);
-    await hosts.kill(lab, "w1");
   });
 
   it("are mounted side by side, also a raw device", async () => {
-    [image] = await cephImages();
     await claim(RAW, "ceph-rbd-ssd", "ReadWriteOnce");
     await Promise.all([startPod("last-nfs", "last-nfs"), startPod(RAW, RAW)]);
     for (const name of ["last-ceph", "last-nfs"]) await inPod(name, "echo last >/data/file");
@@ -214,7 +218,8 @@ describe("volumes on a Ceph cluster and an NFS server", function () {
 describe("`destroy`", function () {
   this.timeout(0);
 
-  it("wipes the virtual machines, and leaves their firewall", async () => {
+  it("wipes the virtual machine, and leaves its firewall", async () => {
+    await hosts.kill(lab, "w1");
     await destroyAndCheck();
     assert.equal(await firewall(), rules);
   });
