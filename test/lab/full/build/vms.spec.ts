@@ -1,8 +1,9 @@
 import { strict as assert } from "node:assert";
-import { readdir, readFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { CHECK_IMAGE } from "../../../../components/spec/artifacts";
 import * as hosts from "../../../../lab/hosts/hosts";
+import { SERVICES } from "../../../../lab/labHosts";
 import { serveCeph, type Ceph } from "../../../../lab/site/ceph";
 import { serveNfs, type Nfs } from "../../../../lab/site/nfs";
 import { engineOf } from "../../../../lab/up";
@@ -21,25 +22,23 @@ const { LAB_IMAGES: images = "", LAB_CHARTS: charts = "" } = process.env;
 
 /** Two CPUs emulate one node, but not two. So w2 is the node, and w1 stays outside of the cluster, as another client of Ceph. */
 const VMS = ["w1", "w2"];
-const SHAPE = { ...COMPACT, workers: 2, vm: ["w1:12", "w2:13"] };
+const SHAPE = { ...COMPACT, without: [...SERVICES, "metrics" as const], workers: 2, vm: ["w1:12", "w2:13"] };
 const WITH_DRIVERS = images !== "" && charts !== "";
 const NAMESPACE = "volumes";
-/** The claim that pods get as a device. */
-const RAW = "raw";
 
 const inTest = (...args: string[]) => kubectl("-n", NAMESPACE, ...args);
-const inPod = async (pod: string, command: string) => (await inTest("exec", pod, "--", "sh", "-c", command)).trim();
 const volumeOf = (claim: string) => inTest("get", "pvc", claim, "-o", "jsonpath={.spec.volumeName}");
-const deletePods = (...pods: string[]) => inTest("delete", "pod", ...pods, "--grace-period=1", "--wait=false");
 
-function claim(name: string, storageClassName: string, mode: string, storage = "64Mi"): Promise<string> {
-  const spec = { storageClassName, volumeMode: name === RAW ? "Block" : "Filesystem", accessModes: [mode], resources: { requests: { storage } } };
-  const metadata = { name, namespace: NAMESPACE };
-  return apply(JSON.stringify({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec }));
+/** Makes a claim that is bound without a pod, as pods take minutes to start in emulation. */
+async function claim(name: string, storageClassName: string, more: object = {}): Promise<void> {
+  const spec = { storageClassName, accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "64Mi" } }, ...more };
+  const metadata = { name, namespace: NAMESPACE, annotations: { "volume.kubernetes.io/selected-node": "w2" } };
+  await apply(JSON.stringify({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec }));
+  await waitFor(300, "-n", NAMESPACE, "--for=jsonpath={.status.phase}=Bound", `pvc/${name}`);
 }
 
-/** Starts a pod that is not root, with the claim at /data. */
-async function startPod(name: string, claimName: string): Promise<void> {
+/** Starts a pod that is not root, with the claims ceph and nfs as directories and raw as a device. */
+async function startPod(name: string, commands: string): Promise<void> {
   const spec = {
     nodeSelector: { "kubernetes.io/hostname": "w2" },
     securityContext: { runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000, seccompProfile: { type: "RuntimeDefault" } },
@@ -47,18 +46,27 @@ async function startPod(name: string, claimName: string): Promise<void> {
       {
         name: "main",
         image: CHECK_IMAGE,
-        command: ["sleep", "9999"],
+        command: ["sh", "-ec", `${commands}; echo done; exec sleep 9999`],
         securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
-        ...(claimName === RAW
-          ? { volumeDevices: [{ name: "data", devicePath: "/data" }] }
-          : { volumeMounts: [{ name: "data", mountPath: "/data" }] }),
+        volumeMounts: ["ceph", "nfs"].map((volume) => ({ name: volume, mountPath: `/${volume}` })),
+        volumeDevices: [{ name: "raw", devicePath: "/raw" }],
       },
     ],
-    volumes: [{ name: "data", persistentVolumeClaim: { claimName } }],
+    volumes: ["ceph", "nfs", "raw"].map((claimName) => ({ name: claimName, persistentVolumeClaim: { claimName } })),
   };
   await apply(JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata: { name, namespace: NAMESPACE }, spec }));
-  await waitFor(240, "-n", NAMESPACE, "--for=condition=Ready", `pod/${name}`);
+  await waitFor(600, "-n", NAMESPACE, "--for=condition=Ready", `pod/${name}`);
 }
+
+const logOf = (pod: string) =>
+  eventually(120, async () => {
+    const log = await inTest("logs", pod);
+    assert.match(log, /done/);
+    return log;
+  });
+
+const imageOf = async (name: string) =>
+  kubectl("get", "pv", await volumeOf(name), "-o", "jsonpath={.spec.csi.volumeAttributes.imageName}");
 
 /** Deletes a claim; gives its volume when that is released. */
 async function release(name: string): Promise<string> {
@@ -83,7 +91,7 @@ async function cephCommands(): Promise<string> {
 let ceph: Ceph;
 let nfs: Nfs;
 /** The Ceph image and the NFS volume that outlive the cluster. */
-let image: string | undefined, lastVolume: string;
+let image: string, lastVolume: string;
 const cephImages = async () => (await ceph.shell("rbd ls kubernetes")).split("\n").filter(Boolean);
 
 async function addStorage(): Promise<void> {
@@ -125,6 +133,7 @@ describe("virtual machines with ufw", function () {
 
   it("one joins a cluster that passes its checks", async () => {
     await deleteLines("w1");
+    await hosts.kill(lab, "w1");
     if (WITH_DRIVERS) await addStorage();
     assertChecksPassed(await up());
     await saveKubeconfig();
@@ -142,76 +151,40 @@ describe("volumes on a Ceph cluster and an NFS server", function () {
   this.timeout(0);
   needDrivers();
 
-  it("Ceph: a second pod reads what the first has written", async () => {
-    await claim("ceph", "ceph-rbd-ssd", "ReadWriteOnce");
-    await startPod("writer", "ceph");
-    await inPod("writer", "echo kept >/data/file");
-    await deletePods("writer");
-    await eventually(240, async () => assert.equal(await runOn("w2", "ls /sys/bus/rbd/devices"), ""));
-    await startPod("reader", "ceph");
-    assert.equal(await inPod("reader", "cat /data/file"), "kept");
-  });
-
-  it("Ceph: a mounted volume grows with its claim", async () => {
-    const mebibytes = async () => Number(await runOn("w2", "df -m --output=size /dev/rbd0 | tail -n 1"));
-    assert((await mebibytes()) <= 64);
-    await claim("ceph", "ceph-rbd-ssd", "ReadWriteOnce", "256Mi");
-    await eventually(240, async () => assert((await mebibytes()) > 200));
-  });
-
-  it("Ceph: the image outlives its claim, and goes with its volume", async () => {
-    await deletePods("reader");
-    const volume = await release("ceph");
+  it("Ceph: an image outlives its claim, and goes with its volume", async () => {
+    await claim("old-ceph", "ceph-rbd-ssd");
+    const volume = await release("old-ceph");
     assert.equal((await cephImages()).length, 1);
     await deleteVolume(volume);
     assert.deepEqual(await cephImages(), []);
   });
 
-  it("NFS: two pods share a volume", async () => {
+  it("NFS: a directory outlives its claim, and is archived with its volume", async () => {
     // The controller mounts the share too.
     await kubectl("cordon", ...MASTERS);
     await kubectl("-n", "csi-driver-nfs", "delete", "pod", "-l", "app=csi-nfs-controller", "--field-selector=spec.nodeName!=w2");
-    await claim("nfs", "nfs-client", "ReadWriteMany");
-    await Promise.all([startPod("one", "nfs"), startPod("other", "nfs")]);
-    await inPod("one", "echo shared >/data/file");
-    assert.equal(await inPod("other", "cat /data/file"), "shared");
-  });
-
-  it("NFS: the directory outlives its claim, and is archived with its volume", async () => {
-    await deletePods("one", "other");
-    const volume = await release("nfs");
-    assert.deepEqual(await readdir(nfs.directory), [volume]);
+    await claim("old-nfs", "nfs-client");
+    const volume = await release("old-nfs");
+    await writeFile(join(nfs.directory, volume, "file"), "old");
     await deleteVolume(volume);
-    assert.equal(await readFile(join(nfs.directory, `archived-${volume}`, "file"), "utf8"), "shared\n");
-    // For the last test, while the controller runs on w2.
-    await claim("last-nfs", "nfs-client", "ReadWriteMany");
-    await waitFor(180, "-n", NAMESPACE, "--for=jsonpath={.status.phase}=Bound", "pvc/last-nfs");
+    assert.equal(await readFile(join(nfs.directory, `archived-${volume}`, "file"), "utf8"), "old");
   });
 
-  it("Ceph: a host that is cut off can't write any more after the volume has moved", async () => {
-    await kubectl("uncordon", ...MASTERS);
-    await claim("last-ceph", "ceph-rbd-ssd", "ReadWriteOnce");
-    await startPod("first", "last-ceph");
-    await deletePods("first");
-    await eventually(240, async () => assert.equal(await runOn("w2", "ls /sys/bus/rbd/devices"), ""));
-    [image] = await cephImages();
-    // As the driver maps it.
-    const key = await ceph.shell("ceph auth get-key client.kubernetes");
-    const map = `${ceph.monitors.join()} name=kubernetes,secret=${key} kubernetes ${image}`;
-    const write = "echo lost | timeout -s KILL 300 dd of=/mnt/lost conv=fsync";
-    await runOn("w1", `modprobe rbd && echo '${map}' >/sys/bus/rbd/add_single_major && mount /dev/rbd0 /mnt && ${write}`);
-    await hosts.cut(lab, "w1");
-    await startPod("last-ceph", "last-ceph");
-    assert.equal(await inPod("last-ceph", "cat /data/lost"), "lost");
-    await hosts.uncut(lab, "w1");
-    await assert.rejects(runOn("w1", write), /shutdown|Input\/output error|Read-only/);
+  it("are written by one pod, and read by another", async () => {
+    await claim("ceph", "ceph-rbd-ssd");
+    await claim("raw", "ceph-rbd-ssd", { volumeMode: "Block" });
+    await claim("nfs", "nfs-client", { accessModes: ["ReadWriteMany"] });
+    [image, lastVolume] = [await imageOf("ceph"), await volumeOf("nfs")];
+    await startPod("writer", "echo one >/ceph/file; echo two >/nfs/file");
+    await logOf("writer");
+    await startPod("reader", "cat /ceph/file /nfs/file");
+    assert.match(await logOf("reader"), /^one\ntwo\n/);
   });
 
-  it("are mounted side by side, also a raw device", async () => {
-    await claim(RAW, "ceph-rbd-ssd", "ReadWriteOnce");
-    await Promise.all([startPod("last-nfs", "last-nfs"), startPod(RAW, RAW)]);
-    for (const name of ["last-ceph", "last-nfs"]) await inPod(name, "echo last >/data/file");
-    lastVolume = await volumeOf("last-nfs");
+  it("Ceph: a mounted volume grows with its claim", async () => {
+    await inTest("patch", "pvc", "ceph", "-p", '{"spec": {"resources": {"requests": {"storage": "256Mi"}}}}');
+    await waitFor(300, "-n", NAMESPACE, "--for=jsonpath={.status.capacity.storage}=256Mi", "pvc/ceph");
+    assert(Number(await runOn("w2", "df -m -t ext4 --output=size,source | awk '/rbd/ { print $1; exit }'")) > 200);
   });
 });
 
@@ -219,7 +192,6 @@ describe("`destroy`", function () {
   this.timeout(0);
 
   it("wipes the virtual machine, and leaves its firewall", async () => {
-    await hosts.kill(lab, "w1");
     await destroyAndCheck();
     assert.equal(await firewall(), rules);
   });
@@ -230,8 +202,22 @@ describe("volumes that `destroy` has found mounted", function () {
   needDrivers();
 
   it("keep their data, and are free for another cluster", async () => {
-    assert.equal(await readFile(join(nfs.directory, lastVolume, "file"), "utf8"), "last\n");
-    assert.equal(await ceph.shell(`rbd export --no-progress kubernetes/${image} image; debugfs -R 'cat file' image 2>/dev/null`), "last");
+    assert.equal(await readFile(join(nfs.directory, lastVolume, "file"), "utf8"), "two\n");
+    const read = `rm -f image; rbd export --no-progress kubernetes/${image} image; debugfs -R 'cat file' image 2>/dev/null`;
+    assert.equal(await ceph.shell(read), "one");
     for (const name of await cephImages()) assert.match(await ceph.shell(`rbd status kubernetes/${name}`), /Watchers: none/);
+  });
+
+  it("Ceph: a host that was cut off can't write after another one has", async () => {
+    const key = await ceph.shell("ceph auth get-key client.kubernetes");
+    // As the driver maps it.
+    const map = `modprobe rbd && echo '${ceph.monitors.join()} name=kubernetes,secret=${key} kubernetes ${image}' >/sys/bus/rbd/add_single_major`;
+    const write = "timeout -s KILL 300 dd if=/dev/zero of=/dev/rbd0 count=1 oflag=direct";
+    await hosts.start(lab, "w1");
+    await runOn("w1", `${map} && ${write}`);
+    await hosts.cut(lab, "w1");
+    await runOn("w2", `${map} && ${write}`);
+    await hosts.uncut(lab, "w1");
+    await assert.rejects(runOn("w1", write), /shutdown|Input\/output error/);
   });
 });
