@@ -75,7 +75,8 @@ function cephSettings({ clusterId, pool }: CephSpec): ClassSettings {
       ...(Object.fromEntries(secrets) as Record<string, string>),
       "csi.storage.k8s.io/fstype": "ext4",
     },
-    volumeBindingMode: "WaitForFirstConsumer",
+    // All workers reach Ceph. For a claim that waits for its pod, the provisioner wants topology keys of the node, and the driver reports none.
+    volumeBindingMode: "Immediate",
     // Keeps the data of a claim that was deleted by mistake.
     reclaimPolicy: "Retain",
     allowVolumeExpansion: true,
