@@ -63,8 +63,10 @@ function makeClasses(
   storage: StorageSpec,
   opts: pulumi.CustomResourceOptions,
 ): pulumi.Resource[] {
+  // The API refuses another binding mode, and the provider does not know that. Volumes outlive their class.
+  const replaced = { ...opts, replaceOnChanges: ["volumeBindingMode"], deleteBeforeReplace: true };
   return storageClasses(storage).map(
     ({ metadata, ...args }) =>
-      new kubernetes.storage.v1.StorageClass(`${name}-${metadata.name}`, { metadata, ...args }, opts),
+      new kubernetes.storage.v1.StorageClass(`${name}-${metadata.name}`, { metadata, ...args }, replaced),
   );
 }

@@ -57,7 +57,7 @@ describe("storage", () => {
           ),
           "csi.storage.k8s.io/fstype": "ext4",
         },
-        volumeBindingMode: "WaitForFirstConsumer",
+        volumeBindingMode: "Immediate",
         reclaimPolicy: "Retain",
         allowVolumeExpansion: true,
       });
