@@ -70,14 +70,20 @@ export function ufwRules(page: string, shape: Shape, host: ShapeHost): string[] 
     .slice(page.indexOf("## Ports"), page.indexOf("## SSH access"))
     .split("\n")
     .map((line) => line.split("|").map((cell) => cell.trim()))
-    .filter(([, , hosts = ""]) => hosts.split(", ").some((kind) => on[kind]?.some((role) => roles.includes(role))))
+    .filter(([, , hosts = ""]) =>
+      hosts.split(", ").some((kind) => on[kind]?.some((role) => roles.includes(role))),
+    )
     .filter((cells) => cells.at(-2)?.startsWith(otherNetwork) !== true);
   const rules = rows.flatMap(([, ports = ""]) => {
     const numbered = [...ports.matchAll(/(TCP|UDP) (\d+(?:, \d+)*)/g)].map(
-      ([, protocol = "", list = ""]) => `to any port ${list.replaceAll(" ", "")} proto ${protocol.toLowerCase()}`,
+      ([, protocol = "", list = ""]) =>
+        `to any port ${list.replaceAll(" ", "")} proto ${protocol.toLowerCase()}`,
     );
     const vrrp = ports.includes("VRRP") ? [`allow from ${HOSTS} proto vrrp`] : [];
-    return [...vrrp, ...numbered.flatMap((target) => [HOSTS, PODS].map((from) => `allow from ${from} ${target}`))];
+    return [
+      ...vrrp,
+      ...numbered.flatMap((target) => [HOSTS, PODS].map((from) => `allow from ${from} ${target}`)),
+    ];
   });
   return [`allow from ${HOSTS} to any port 22 proto tcp`, ...rules];
 }

@@ -105,7 +105,12 @@ export class LockOfUp implements PhaseGuard {
 /** The hosts that the program has. */
 export async function hostsOf({ cluster, privateKey, onlyEtcd = false }: LockArgs): Promise<Hosts> {
   const hosts = onlyEtcd ? cluster.hosts.etcd : allHosts(cluster);
-  return new Hosts({ topology: cluster.topology, timeoutFactor: cluster.timeoutFactor, hosts, sshPrivateKey: await plainKey(privateKey) });
+  return new Hosts({
+    topology: cluster.topology,
+    timeoutFactor: cluster.timeoutFactor,
+    hosts,
+    sshPrivateKey: await plainKey(privateKey),
+  });
 }
 
 /** Makes phases wait for the lock. A new cluster needs none, as `ha` can't know it yet. */

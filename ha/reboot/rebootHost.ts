@@ -55,7 +55,9 @@ async function restart(remote: Remote, { hosts, progress }: Run): Promise<void> 
         throw new Error(`${name} was told to reboot, but still runs. Next: look at its console`);
     });
   });
-  await progress.stage(`${name} works again`, () => retry(timeoutOf(hosts.access, READY_SECONDS), () => checkWorks(remote, hosts)));
+  await progress.stage(`${name} works again`, () =>
+    retry(timeoutOf(hosts.access, READY_SECONDS), () => checkWorks(remote, hosts)),
+  );
 }
 
 /**

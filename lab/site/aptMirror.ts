@@ -11,7 +11,9 @@ export async function serveAptMirror(
   packages: readonly string[],
 ): Promise<string> {
   const directory = await siteDirectory(lab, "apt");
-  await run("bash", ["-ec", 'rm -f ./*.deb; apt-get download -qq "$@"', "bash", ...packages], { cwd: directory });
+  await run("bash", ["-ec", 'rm -f ./*.deb; apt-get download -qq "$@"', "bash", ...packages], {
+    cwd: directory,
+  });
   await run("bash", [join(__dirname, "index-packages.sh"), directory]);
   const url = await serveFiles(lab, directory, { address, port: 8001 });
   return `deb [trusted=yes] ${url} ./`;

@@ -62,8 +62,8 @@ pull_fault() {
 
 # pull_patience CODE WORDS: prints for how many seconds a pull is repeated.
 pull_patience() {
-  local -A seconds=([busy]=120 [refused]=0 [unreachable]=20)
-  echo "${seconds[$(pull_fault "$2")]}"
+  local -A by_fault=([busy]=120 [refused]=0 [unreachable]=20)
+  echo "${by_fault[$(pull_fault "$2")]}"
 }
 
 # pull_failed IMAGE CODE WORDS: ends with an error.
