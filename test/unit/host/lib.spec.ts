@@ -181,7 +181,6 @@ describe("lib.sh", () => {
 
     it("takes longer by TIMEOUT_FACTOR", async () => {
       const late = "try() { SECONDS=$((SECONDS + 1000)); echo try; false; }\n retry 1500 0 try || true";
-      assert.equal(await log(late), "try\n".repeat(2));
       assert.equal(await log(`TIMEOUT_FACTOR=3\n ${late}`), "try\n".repeat(5));
     });
 

@@ -20,7 +20,7 @@ describe("wipe of a load balancer", () => {
     host.fake("timeout", `exit ${other ? 0 : 1}`);
     return host.run({
       phase: `
-        retry() { shift 2; "$@"; }
+        retry_briefly() { shift 2; "$@"; }
         wipe_common() { :; }
         phase_wipe`,
       shell: ["loadbalancer/scripts/loadbalancer.sh"],
