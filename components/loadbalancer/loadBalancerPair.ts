@@ -66,7 +66,8 @@ export class LoadBalancerPair extends HostGroup {
     ];
     this.ready = [];
     this.changed = [];
-    if (members.length > 0) {
+    // Dead ones stay after a change to an external load balancer, or Pulumi would try to wipe them.
+    if (members.length > 0 || lostOf(args.cluster).length > 0) {
       const password = new random.RandomPassword(
         `${name}-stats`,
         { length: 32, special: false },
@@ -98,7 +99,7 @@ export class LoadBalancerPair extends HostGroup {
     });
     return this.rollOut(name, {
       hosts: loadBalancers.toReversed(),
-      lost: args.cluster.lostHosts.filter(({ role }) => role === "loadbalancer"),
+      lost: lostOf(args.cluster),
       privateKey: args.privateKey,
       script: scriptsOf(`${name}-script`, args.cluster, this),
       rollout: { order: "one by one" },
@@ -109,6 +110,10 @@ export class LoadBalancerPair extends HostGroup {
       apply: phase,
     });
   }
+}
+
+function lostOf({ lostHosts }: ClusterSpec): HostSpec[] {
+  return lostHosts.filter(({ role }) => role === "loadbalancer");
 }
 
 /** The script of a host. Hosts with the same main role share one. */

@@ -10,6 +10,7 @@ export function kubeconfig(
   user: KeyPair,
 ): pulumi.Output<string> {
   const base64 = (text: string) => Buffer.from(text, "utf8").toString("base64");
+  const name = cluster.newName ?? cluster.name;
   return pulumi.secret(
     pulumi.all([caPem, user.certPem, user.keyPem]).apply(([ca, cert, key]) =>
       toYaml({
@@ -17,7 +18,7 @@ export function kubeconfig(
         kind: "Config",
         clusters: [
           {
-            name: cluster.name,
+            name,
             cluster: {
               server: `https://${cluster.endpoint.address}:${cluster.endpoint.port}`,
               "certificate-authority-data": base64(ca),
@@ -30,8 +31,8 @@ export function kubeconfig(
             user: { "client-certificate-data": base64(cert), "client-key-data": base64(key) },
           },
         ],
-        contexts: [{ name: cluster.name, context: { cluster: cluster.name, user: "admin" } }],
-        "current-context": cluster.name,
+        contexts: [{ name, context: { cluster: name, user: "admin" } }],
+        "current-context": name,
       }),
     ),
   );

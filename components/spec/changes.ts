@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { unverifiableName } from "./endpoint";
 import { changedHosts, HOST_LISTS } from "./hosts/changedHosts";
 import { caPath, CA_NAMES } from "./ownCas";
 import type { Problem } from "./problems";
@@ -47,11 +48,11 @@ const LATER_KEYS: readonly SettingKey[] = [
 
 /** Every setting of the config. The functions below and docs/operations/changes.md read this table. The page has one row for `profile`. */
 export const SETTINGS: readonly Setting[] = [
-  setting("name", "never", "resources are named after it: `up` would build another cluster", [
+  setting("name", "by up", "in the kubeconfig; resources and backups keep the first name, which `ha adopt` and a rebuild need", [
     "name",
     (c) => c.name,
   ]),
-  setting("topology", "never", "etcd's data would have to move to other hosts", [
+  setting("topology", "never", "kubeadm can't convert between stacked and external etcd", [
     "topology",
     (c) => c.topology,
   ]),
@@ -66,7 +67,7 @@ export const SETTINGS: readonly Setting[] = [
     "endpoint.address",
     (c) => c.endpoint.address,
   ]),
-  setting("endpoint.dnsName", "never", "it is in the API servers' certificates", [
+  setting("endpoint.dnsName", "by up", `${API_SERVERS}; with HAProxy, add it to \`controlPlane.extraSans\` one \`up\` earlier`, [
     "endpoint.dnsName",
     (c) => c.endpoint.dnsName,
   ]),
@@ -76,8 +77,8 @@ export const SETTINGS: readonly Setting[] = [
   ]),
   setting(
     "loadBalancer.mode",
-    "never",
-    "every node's kubeconfig has the endpoint, which can't be at both at once",
+    "by up",
+    "you [move the address](../networks.md#changing-the-load-balancer)",
     ["loadBalancer.mode", (c) => c.loadBalancer.mode],
   ),
   setting("loadBalancer", "by up", "the load balancers take it one after the other"),
@@ -184,7 +185,7 @@ export const SETTINGS: readonly Setting[] = [
   setting(HOST_LISTS.etcd, "by up", "new ones copy the data, then others [leave](hosts.md)"),
   setting(HOST_LISTS.worker, "by up", "new ones join, then others [leave](hosts.md)"),
   setting(HOST_LISTS.loadbalancer, "by up", "a new one is ready before another one [leaves](hosts.md)"),
-  setting("hosts[].name, address, role", "never", "[replace the host](hosts.md), or restore its name"),
+  setting("hosts[].name, address, role", "never", "they are in its certificates and its Node, which kubeadm makes at the join: [replace the host](hosts.md)"),
   setting("hosts[].rack, zone", "on new hosts", "a node keeps those that it joined with"),
   setting("hosts[].labels, taints", "by up", "no kubelet restarts for them"),
   ...CA_NAMES.map((ca) =>
@@ -227,9 +228,9 @@ export function recordedSettings({ settings }: ClusterRecord): ClusterRecord["se
   return { ...Object.fromEntries(LATER_KEYS.map((key) => [key, ""])), ...settings };
 }
 
-/** Settings that a node notes when it is built, "KEY<tab>VALUE" a line; it refuses other values. */
+/** Settings that a node notes when it is built, "KEY<tab>VALUE" a line; it refuses other values. With the name, as a stack that has lost its record would move the backups. */
 export function noteOfNode(cluster: Cluster): string {
-  return valuesOf(cluster, "never")
+  return [{ key: "name", now: cluster.name }, ...valuesOf(cluster, "never")]
     .map(({ key, now }) => `${key}\t${now}`)
     .join("\n");
 }
@@ -245,5 +246,5 @@ export function changesSince(record: ClusterRecord, cluster: Cluster): Problem[]
       message: `was ${settings[key] || "nothing"} when the cluster was built, and up can't change that on a running cluster`,
       cure: "take the change back, or build a new cluster beside this one",
     }));
-  return [...fixed, ...changedHosts(record, cluster), ...pathProblems(record, cluster)];
+  return [...fixed, ...unverifiableName(record, cluster), ...changedHosts(record, cluster), ...pathProblems(record, cluster)];
 }

@@ -2,9 +2,12 @@ import type { z } from "zod";
 import { ifAccepted } from "./acceptedParts";
 import { contains, parseCidr, parseIpv4 } from "./cidr";
 import { nameOf } from "./hosts/hosts";
+import type { Problem } from "./problems";
+import type { ClusterRecord } from "./record/record";
 import { error, hostsOf, warning, type RuleProblem } from "./rules";
 import type { ClusterConfig } from "./schema";
 import { about, port, requiredGroup, text, type DeepReadonly } from "./schemaHelpers";
+import type { ClusterSpec } from "./types";
 import { checkAddressOrName, checkDnsName } from "./validators/addresses";
 
 /** Section `endpoint`. */
@@ -55,6 +58,23 @@ export function* endpointRule(config: ClusterConfig): Generator<RuleProblem> {
       "choose an address of their network, or go on if that network is larger",
     );
   }
+}
+
+/** The load balancers change before the API servers get new certificates, and HAProxy uses none whose certificate lacks the name. */
+export function unverifiableName(
+  { settings }: ClusterRecord,
+  { endpoint: { dnsName }, loadBalancer }: Pick<ClusterSpec, "endpoint" | "loadBalancer">,
+): Problem[] {
+  const { "endpoint.dnsName": was = dnsName, "controlPlane.extraSans": others = "" } = settings;
+  if (loadBalancer.mode === "external" || [was, ...others.split(", ")].includes(dnsName)) return [];
+  return [
+    {
+      path: "endpoint.dnsName",
+      value: dnsName,
+      message: "is not in the API servers' certificates yet, so HAProxy would refuse them all",
+      cure: `keep ${was} here, add ${dnsName} to controlPlane.extraSans and run \`pulumi up\`; then change it`,
+    },
+  ];
 }
 
 function sameNetwork(text: string, address: number): boolean {

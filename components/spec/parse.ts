@@ -124,7 +124,8 @@ function complete(
   fingerprints: ClusterSpec["caFingerprints"],
   record: ClusterRecord | undefined,
 ): Omit<ClusterSpec, "warnings"> | undefined {
-  const { name, profile, architecture, endpoint, loadBalancer, ignorePreflightErrors, ssh } = config;
+  const name = record?.settings.name ?? config.name;
+  const { profile, architecture, endpoint, loadBalancer, ignorePreflightErrors, ssh } = config;
   const versions = versionsOfPatch(config.kubernetesVersion);
   if (versions === undefined) return undefined;
   const listed = config.hosts.flatMap((host) => hostSpecs(host, ssh));
@@ -132,6 +133,7 @@ function complete(
   const [etcd, masters, before] = [byRole("etcd"), byRole("master"), record?.hosts ?? []];
   return {
     name,
+    ...(config.name !== name && { newName: config.name }),
     profile,
     topology: topologyOf(config),
     architecture,
@@ -148,7 +150,7 @@ function complete(
     controlPlane: controlPlaneSpec(config.controlPlane, profile),
     node: NODE_SETTINGS[profile],
     kubelet: kubeletSpec(config.kubelet, record),
-    ...servicesSpec(config),
+    ...servicesSpec({ ...config, name }),
     caFingerprints: fingerprints,
     ...(ssh.privateKey !== undefined && { sshPrivateKeySecret: ssh.privateKey }),
     ignorePreflightErrors,

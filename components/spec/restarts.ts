@@ -30,6 +30,7 @@ export interface Restarts {
 const API: readonly Program[] = ["kube-apiserver"];
 
 const OF_SETTINGS: Partial<Record<SettingKey, readonly Program[]>> = {
+  "endpoint.dnsName": API,
   "controlPlane.extraSans": API,
   "controlPlane.maxRequestsInflight": API,
   "controlPlane.podEvictionSeconds": API,
@@ -72,6 +73,8 @@ export function restartsSince(record: ClusterRecord, cluster: ClusterSpec): Rest
   // containerd's config names the pause image.
   if ((versionsOfPatch(running.kubernetes ?? "") ?? cluster.versions).pause !== cluster.versions.pause)
     programs.add("containerd");
+  // Its exceptions from the proxy have the name.
+  if (cluster.proxy && keys.includes("endpoint.dnsName")) programs.add("containerd");
   // A kubelet of another minor version replaces the static pods.
   if (
     cluster.topology === "stacked" &&

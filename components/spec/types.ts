@@ -72,7 +72,10 @@ export type MysqlServer = SamplesSpec["mysql"]["primary"];
 
 /** One complete, checked cluster. */
 export interface ClusterSpec {
+  /** Name with which the cluster was built. Resources keep it, as under another one Pulumi would build them again and wipe the old ones. */
   readonly name: string;
+  /** Name in the config, if that has changed since. */
+  readonly newName?: string;
   readonly profile: ProfileName;
   readonly topology: Topology;
   readonly architecture: Architecture;

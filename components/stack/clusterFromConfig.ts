@@ -5,6 +5,7 @@ import type { HaClusterArgs } from "../clusterArgs";
 import { previewHosts } from "../controlplane/previewHosts";
 import { warnOfUnreachableHosts } from "../controlplane/unreachableHosts";
 import { NewHostsCheck } from "../hostCheck/newHostsCheck";
+import { requireReleasedVip } from "../loadbalancer/releasedVip";
 import { withKeys } from "../pki/clusterKeys";
 import { previewRollingChange } from "../rolling/preview";
 import { parseCluster, type ParseOptions } from "../spec/parse";
@@ -61,6 +62,7 @@ export async function clusterFromConfig(
   const spec = checked(input, { builtWith: before, ownCas }, pending);
   const adopted = config.adoptedKeys(readRecord(before ?? {}).adopted);
   const privateKey = config.privateKey(spec);
+  if (access) await requireReleasedVip(spec, access.hosts, privateKey);
   if (access) await previewHosts(spec, access.hosts, privateKey);
   if (before) await previewRollingChange(spec, readRecord(before), privateKey);
   const warned = access && warnOfUnreachableHosts(spec, access.hosts, privateKey);

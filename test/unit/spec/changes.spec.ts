@@ -1,6 +1,7 @@
 import { deepEqual, equal, match } from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { builtWith } from "../../../components/spec/record/builtWith";
+import { noteOfNode } from "../../../components/spec/changes";
 import type { OwnCas } from "../../../components/spec/ownCas";
 import { parseCluster } from "../../../components/spec/parse";
 import { testCa } from "../loadbalancer/certificates";
@@ -23,7 +24,6 @@ const CURE = "fix: take the change back, or build a new cluster beside this one"
 
 /** A change of a living cluster that must be refused, and how that begins. */
 const REFUSED: [title: string, config: () => unknown, expected: string][] = [
-  ["its name", () => goodConfig({ name: "other" }), "name: other was test"],
   [
     "the VIP",
     () => goodConfig({ endpoint: { address: "192.168.10.99", dnsName: "k8s-api.example.com" } }),
@@ -43,6 +43,33 @@ describe("a config of a living cluster", () => {
       deepEqual(problemsOf(config(), { builtWith: of(goodConfig()) }), [`${expected} ${refused}`, CURE]);
     });
   }
+
+  it("gives a new name to the kubeconfig, while resources, backups and the record keep the first", () => {
+    const before = of(goodConfig());
+    const { newName, ...renamed } = parseCluster(goodConfig({ name: "other" }), { builtWith: before });
+    equal(newName, "other");
+    deepEqual(renamed, parseCluster(goodConfig(), { builtWith: before }));
+    deepEqual(builtWith({ ...renamed, newName }, before), before);
+    match(noteOfNode(renamed), /^name\ttest$/m);
+  });
+
+  const EXTERNAL = { loadBalancer: { mode: "external" }, hosts: goodConfig().hosts.slice(2) };
+  const RENAMED = { endpoint: { address: "192.168.10.100", dnsName: "new.example.com" } };
+
+  it("is taken with another kind of load balancer at the same address", () => {
+    deepEqual(problemsOf(goodConfig(EXTERNAL), { builtWith: of(goodConfig()) }), []);
+    deepEqual(problemsOf(goodConfig(), { builtWith: of(goodConfig(EXTERNAL)) }), []);
+  });
+
+  it("gives HAProxy a new DNS name only when the API servers' certificates have it", () => {
+    const sans = (...extraSans: string[]) => ({ controlPlane: { extraSans } });
+    const after = (before: Partial<RawConfig>, now: Partial<RawConfig> = {}) =>
+      problemsOf(goodConfig({ ...RENAMED, ...now }), { builtWith: of(goodConfig(before)) }).join("\n");
+    match(after({}), /^endpoint.dnsName: new.example.com .*\nfix: .*controlPlane.extraSans/);
+    match(after(sans("renew.example.com"), sans("new.example.com")), /^endpoint.dnsName/);
+    equal(after(sans("a.example.com", "new.example.com")), "");
+    equal(after(EXTERNAL, EXTERNAL), "");
+  });
 
   it("is taken with another master, whose name may have a new address after it was gone", () => {
     const config = without(["master-3"]);

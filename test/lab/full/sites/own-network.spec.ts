@@ -11,23 +11,10 @@ import { ha, health } from "../../support/ha";
 import { assertWiped } from "../../support/hostAssertions";
 import { nodeNames, readyNodes } from "../../support/kubectl";
 import { editConfig, lab, progress, runOn, saveKubeconfig } from "../../support/lab";
+import { startOwnBalancer } from "../../support/ownBalancer";
 import { useSite } from "../../support/siteConfig";
 
 const NODES = [...MASTERS, "w1", "w2", "w3"];
-
-/** Configuration of the site's load balancer, on a host that is not part of the stack. */
-const BALANCER = `defaults
-  mode tcp
-  timeout connect 2s
-  timeout client 1h
-  timeout server 1h
-listen api
-  bind :6443
-  option httpchk GET /readyz
-  default-server check check-ssl verify none inter 1s fall 5 rise 1
-  timeout check 10s
-${MASTERS.map((name, i) => `  server ${name} 192.168.10.${101 + i}:6443`).join("\n")}
-`;
 
 /** Stands in for the site's registry: imports the network's image, which the package does not install, as soon as containerd runs. */
 const IMPORT_IMAGE = `bundle=http://${BUNDLE_SERVER.address}:${BUNDLE_SERVER.port}
@@ -43,8 +30,7 @@ describe("the site own-network.yaml, behind an external load balancer, whose pro
   before(async () => {
     const root = join(lab.root, "test/lab/support/ownNetwork");
     engine = new Engine({ ...lab, root }, (await readState(lab))?.tools.pulumi ?? "");
-    await runOn("lb1", `cat >/root/balancer.cfg <<'END'\n${BALANCER}END\n`);
-    await runOn("lb1", "systemd-run --collect --unit=balancer haproxy -W -f /root/balancer.cfg");
+    await startOwnBalancer("lb1");
     await Promise.all(NODES.map((node) => runOn(node, IMPORT_IMAGE)));
     await runOn("lb1", "ip address add 192.168.10.100/32 dev host0");
     await useSite("own-network.yaml");
