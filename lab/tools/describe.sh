@@ -34,8 +34,9 @@ describe() {
     m=k8s.io/component-base/version
     shared_or_own "$1" k8s.io/kubernetes
     local minor=${version#1.}
-    binaries=(kubernetes=./kubernetes)
-    names=(kube-apiserver kube-controller-manager kube-scheduler kube-proxy kubelet kubeadm kubectl)
+    # The scripts start these two hundreds of times, and each start of the joint binary initialises all servers.
+    binaries=(kubernetes=./kubernetes kubeadm=k8s.io/kubernetes/cmd/kubeadm kubectl=k8s.io/kubernetes/cmd/kubectl)
+    names=(kube-apiserver kube-controller-manager kube-scheduler kube-proxy kubelet)
     stamp="-X $m.gitVersion=v$version -X $m.gitMajor=1 -X $m.gitMinor=${minor%%.*} -X $m.gitTreeState=clean"
     stamp+=" -X $m.gitCommit=unknown -X $m.buildDate=1970-01-01T00:00:00Z"
     ;;

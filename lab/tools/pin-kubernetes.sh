@@ -16,6 +16,6 @@ upstream=$(cd "$work" && go mod download -json "k8s.io/kubernetes@v$version" | j
   sed -nE "s|^\t(k8s.io/[a-z-]+) => ./staging/.*|\t\1 => \1 v0.${version#1.}|p" "$upstream"
   echo ')'
 } >"$work/go.mod"
-(cd "$work" && go list -mod=mod -deps . k8s.io/kubernetes/test/images/agnhost >/dev/null)
+(cd "$work" && go list -mod=mod -deps . k8s.io/kubernetes/{cmd/kubeadm,cmd/kubectl,test/images/agnhost} >/dev/null)
 mkdir -p "$version"
 cp "$work/go.mod" "$work/go.sum" "$version"
