@@ -24,9 +24,9 @@ export interface Access {
 
 /** The access data of a cluster. Treat all of it as secret, as it may contain the ssh key. */
 export function accessTo(cluster: ClusterSpec, clusterId: string, sshPrivateKey?: string): Access {
-  const { name, topology, endpoint } = cluster;
+  const { name, newName, topology, endpoint } = cluster;
   return {
-    name,
+    name: newName ?? name,
     topology,
     endpoint: { address: endpoint.address, port: endpoint.port, dnsName: endpoint.dnsName },
     clusterId,

@@ -1,6 +1,6 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { answersInNetns, startInNetns, waitForAnswer } from "./netnsServer";
+import { answersInNetns, startFileServer, waitForAnswer } from "./netnsServer";
 import { BUNDLE_SERVER, type Lab } from "./lab";
 
 /** Serves the bundle over HTTP on the lab's bridge, as a site's mirror would. One server runs until the lab's network namespace goes. */
@@ -9,9 +9,8 @@ export async function serveBundle(lab: Lab, bundle: string): Promise<void> {
   if ((await readFile(note, "utf8").catch(() => "")) === bundle && (await answers(lab))) return;
   await mkdir(lab.dir, { recursive: true });
   await stopServer(lab);
-  const server = join(lab.root, "node_modules", ".bin", "http-server");
   const { address, port } = BUNDLE_SERVER;
-  const pid = startInNetns(lab, server, [bundle, "-a", address, "-p", String(port), "-s", "-c-1"]);
+  const pid = startFileServer(lab, bundle, BUNDLE_SERVER);
   await writeFile(`${note}.pid`, String(pid));
   await waitForAnswer(`the bundle server on ${address}:${port}`, () => answers(lab));
   await writeFile(note, bundle);

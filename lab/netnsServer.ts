@@ -35,6 +35,16 @@ export async function waitForAnswer(server: string, answers: () => Promise<boole
   }
 }
 
+/** Starts to serve a directory over HTTP, and gives the server's process id. */
+export function startFileServer(
+  lab: Lab,
+  directory: string,
+  { address, port }: { address: string; port: number },
+): number | undefined {
+  const server = join(lab.root, "node_modules/.bin/http-server");
+  return startInNetns(lab, server, [directory, "-a", address, "-p", String(port), "-s", "-c-1"]);
+}
+
 /** Serves a directory over HTTP, unless a server answers there already; gives its URL. */
 export async function serveFiles(
   lab: Lab,
@@ -44,8 +54,7 @@ export async function serveFiles(
   const url = `http://${address}:${port}`;
   const answers = (): Promise<boolean> => answersInNetns(lab, ["-fsSI", `${url}/`]);
   if (await answers()) return url;
-  const server = join(lab.root, "node_modules/.bin/http-server");
-  startInNetns(lab, server, [directory, "-a", address, "-p", String(port), "-s", "-c-1"]);
+  startFileServer(lab, directory, { address, port });
   await waitForAnswer(`the server at ${url}`, answers);
   return url;
 }

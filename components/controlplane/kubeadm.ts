@@ -78,7 +78,7 @@ export function masterJoinConfig(cluster: ClusterSpec): string {
   });
 }
 
-/** Document for `kubeadm join` of a worker; "@token@" is valid for 15 minutes. */
+/** Document for `kubeadm join` of a worker; "@token@" is that of {@link workerTokenConfig}. */
 export function workerJoinConfig(cluster: ClusterSpec): string {
   return documents({
     ...kubeadm("JoinConfiguration"),
@@ -93,7 +93,7 @@ export function workerJoinConfig(cluster: ClusterSpec): string {
 
 /**
  * Documents for `kubeadm token create` on a joining worker. The worker chooses "@token@" itself and notes its id, so that the run after a killed
- * one can revoke it. It is valid for 15 minutes, far longer than a join takes; kubeadm's default is a day.
+ * one can revoke it. It is valid far longer than a join takes; kubeadm's default is a day.
  */
 export function workerTokenConfig(cluster: ClusterSpec): string {
   return documents(

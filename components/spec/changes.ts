@@ -48,7 +48,7 @@ const LATER_KEYS: readonly SettingKey[] = [
 
 /** Every setting of the config. The functions below and docs/operations/changes.md read this table. The page has one row for `profile`. */
 export const SETTINGS: readonly Setting[] = [
-  setting("name", "by up", "in the kubeconfig; resources and backups keep the first name, which `ha adopt` and a rebuild need", [
+  setting("name", "by up", "in the kubeconfig and `ha`; resources and backups keep the first name, which `ha adopt` and a rebuild need", [
     "name",
     (c) => c.name,
   ]),

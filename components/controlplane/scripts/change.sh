@@ -144,7 +144,7 @@ static_pods_end() {
 
 # static_pods_start: starts the kubelet, and waits until all of the control plane works. Otherwise it fails, and sets `failure`.
 static_pods_start() {
-  local file program end=$((SECONDS + TRIAL_SECONDS * ${TIMEOUT_FACTOR:-1}))
+  local file program end=$((SECONDS + TRIAL_SECONDS))
   local -A known=() starts=()
   for file in /var/log/pods/kube-system_*/*/*.log; do known[$file]=yes; done
   restarted=$EPOCHSECONDS
@@ -158,7 +158,7 @@ static_pods_start() {
       failure="$program exits at each start: $(last_words "$program")"
       return 1
     elif [ "$SECONDS" -ge "$end" ]; then
-      failure="$program does not work $((TRIAL_SECONDS * ${TIMEOUT_FACTOR:-1})) s after its restart: $(last_words "$program")"
+      failure="$program does not work $TRIAL_SECONDS s after its restart: $(last_words "$program")"
       return 1
     fi
     sleep 0.5

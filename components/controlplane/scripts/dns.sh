@@ -17,6 +17,6 @@ phase_dns() {
   own_kubectl -n kube-system scale deployment coredns --replicas=2
   # Running pods keep their old config.
   own_kubectl -n kube-system rollout restart deployment coredns
-  own_kubectl -n kube-system rollout status deployment coredns --timeout=$((180 * ${TIMEOUT_FACTOR:-1}))s || die "CoreDNS does not start" \
+  own_kubectl -n kube-system rollout status deployment coredns --timeout=$((180 * TIMEOUT_FACTOR))s || die "CoreDNS does not start" \
     "its pods find no node or no image" "kubectl -n kube-system describe pods -l k8s-app=kube-dns"
 }

@@ -16,7 +16,7 @@ flags_known() {
     image=$(kubeadm config images list --config /etc/kubernetes/ha/init.yaml | grep "/$program:")
     flags=()
     while read -r _ _ flag; do flags+=("$flag"); done < <(embedded flags | grep "^$program ")
-    said=$(timeout $((60 * ${TIMEOUT_FACTOR:-1})) ctr -n k8s.io run --rm "$image" "flags-$program-$$" "$program" "${flags[@]}" --version 2>&1 </dev/null) || true
+    said=$(timeout $((60 * TIMEOUT_FACTOR)) ctr -n k8s.io run --rm "$image" "flags-$program-$$" "$program" "${flags[@]}" --version 2>&1 </dev/null) || true
     echo "$said" | tail -n 3
     said=$(grep -m 1 -oE '(unknown flag|invalid argument "|unrecognized feature gate).*' <<<"$said") || continue
     die "$program refuses a flag: ${said:0:300}" "a mistake in controlPlane.${keys[$program]}, or a flag of another Kubernetes version" \

@@ -81,7 +81,7 @@ set_proxy_mode() {
 
 # await_proxy MODE EDITION: waits for the rollout, and lets it go on in batches when it has passed the first node. Prints why it fails.
 await_proxy() {
-  local state updated=0 now pod node since=$SECONDS seconds=$((120 * ${TIMEOUT_FACTOR:-1}))
+  local state updated=0 now pod node since=$SECONDS seconds=$((120 * TIMEOUT_FACTOR))
   while [ $((SECONDS - since)) -lt "$seconds" ]; do
     read -r state now pod node <<<"$(proxy_state "$2")"
     case $state in

@@ -30,7 +30,7 @@ phase_change_etcd() {
 # etcd_restart: restarts the member, and waits until it is healthy. Otherwise it fails, and sets `failure`.
 etcd_restart() {
   systemctl daemon-reload
-  if ! systemctl restart etcd.service || ! retry "$TRIAL_SECONDS" 0.3 etcd_healthy; then
+  if ! systemctl restart etcd.service || ! retry_briefly "$TRIAL_SECONDS" 0.3 etcd_healthy; then
     failure="etcd does not work after its restart: $(why_not etcd)"
     return 1
   fi

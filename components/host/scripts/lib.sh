@@ -9,6 +9,8 @@ export LC_ALL=C
 [[ :$PATH: == *:/usr/local/sbin:* ]] || PATH=/usr/local/sbin:$PATH
 export PATH=$PATH:/usr/sbin:/sbin
 
+# `timeoutFactor` of the config.
+: "${TIMEOUT_FACTOR:=1}"
 # Parameters from the command line, by name: ${param[address]}.
 declare -A param=()
 # Runs the last command of a pipe in this shell, so that `die` there ends the whole script.
@@ -46,8 +48,8 @@ main() {
   install -d -m 0700 "$LOG_DIR"
   exec 3>&1 4>&2 9>"$lock"
   # Waits for another run on this host, which may still go on after its `pulumi up` was killed.
-  flock -w $((600 * ${TIMEOUT_FACTOR:-1})) 9 || {
-    echo "${param[host]}: another run of ha-kubernetes has held $lock for $((10 * ${TIMEOUT_FACTOR:-1})) minutes. Next: see what runs there: pgrep -af ha-kubernetes-" >&4
+  flock -w $((600 * TIMEOUT_FACTOR)) 9 || {
+    echo "${param[host]}: another run of ha-kubernetes has held $lock for $((10 * TIMEOUT_FACTOR)) minutes. Next: see what runs there: pgrep -af ha-kubernetes-" >&4
     exit 75
   }
   log=$LOG_DIR/$phase.log
@@ -158,10 +160,10 @@ finish() {
 
 # retry SECONDS PAUSE COMMAND...: repeats a command until it succeeds; fails when the time is over, which the config's `timeoutFactor` multiplies.
 retry() {
-  retry_briefly $(($1 * ${TIMEOUT_FACTOR:-1})) "${@:2}"
+  retry_briefly $(($1 * TIMEOUT_FACTOR)) "${@:2}"
 }
 
-# retry_briefly SECONDS PAUSE COMMAND...: the same without that factor, for a wait during which clients are not served.
+# retry_briefly SECONDS PAUSE COMMAND...: the same without that factor, for a time that has it already, or in which clients are not served.
 retry_briefly() {
   local end=$((SECONDS + $1)) pause=$2
   shift 2

@@ -11,7 +11,7 @@ set -euo pipefail
 readonly BEFORE=$STATE_DIR/before
 # Seconds in which a part must work after its restart. A program that exits again and again fails sooner.
 # shellcheck disable=SC2034
-readonly TRIAL_SECONDS=150
+readonly TRIAL_SECONDS=$((150 * TIMEOUT_FACTOR))
 # Directory of the open trial, and the function that restarts its part.
 trial="" trial_restart=""
 # Why a part does not work after its restart.

@@ -84,7 +84,7 @@ all_works() {
 container_starts() {
   local said name=ha-kubernetes-trial code=0
   container_ends "$name"
-  said=$(timeout $((60 * ${TIMEOUT_FACTOR:-1})) ctr -n k8s.io run --detach --null-io "$(embedded images | grep /pause:)" "$name" 2>&1) || code=$?
+  said=$(timeout $((60 * TIMEOUT_FACTOR)) ctr -n k8s.io run --detach --null-io "$(embedded images | grep /pause:)" "$name" 2>&1) || code=$?
   container_ends "$name"
   [ "$code" -eq 0 ] || failure="the runtime starts no container: $(tail -n 1 <<<"$said" | cut -c1-300)"
   return "$code"
@@ -98,7 +98,7 @@ container_ends() {
 # node_works: waits until the kubelet has reported again and, if the node was Ready, until it and its pod network are. Otherwise it fails, and
 # sets `failure`.
 node_works() {
-  local ready=False since exits end=$((SECONDS + TRIAL_SECONDS * ${TIMEOUT_FACTOR:-1}))
+  local ready=False since exits end=$((SECONDS + TRIAL_SECONDS))
   [ ! -e "$BEFORE/node/was-ready" ] || ready=True
   since=$(node_started)
   exits=$(systemctl show --value -p NRestarts kubelet)
@@ -107,7 +107,7 @@ node_works() {
       failure="$KUBELET_FAILS: $(kubelet_last_words)"
       return 1
     elif [ "$SECONDS" -ge "$end" ]; then
-      failure="the node does not work $((TRIAL_SECONDS * ${TIMEOUT_FACTOR:-1})) s after its restart: $(node_status '{.message}' | cut -c1-200)$(node_late_pods | sed 's/^./; pods not ready: &/')"
+      failure="the node does not work $TRIAL_SECONDS s after its restart: $(node_status '{.message}' | cut -c1-200)$(node_late_pods | sed 's/^./; pods not ready: &/')"
       return 1
     fi
     sleep 1

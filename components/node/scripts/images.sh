@@ -46,7 +46,7 @@ node_pull() {
 # pull_image IMAGE: pulls an image, and tries again as long as that can help.
 pull_image() {
   patiently pull_patience pull_failed "$1" \
-    outbound timeout $((900 * ${TIMEOUT_FACTOR:-1})) ctr -n k8s.io images pull --local --skip-metadata --hosts-dir /etc/containerd/certs.d "$1"
+    outbound timeout $((900 * TIMEOUT_FACTOR)) ctr -n k8s.io images pull --local --skip-metadata --hosts-dir /etc/containerd/certs.d "$1"
 }
 
 # pull_fault WORDS: prints why a pull has failed: busy, refused or unreachable. ctr's last line counts, as it may have tried a mirror before.

@@ -18,7 +18,7 @@ readonly KUBELET_FAILS='the kubelet exits at each start'
 # kubeadm_attempts WHAT SECONDS PAUSE CAUSE NEXT COMMAND...: repeats a command that runs kubeadm while its failure can pass, for SECONDS at
 # most; then ends with an error that has kubeadm's words. CAUSE, NEXT: as for `die`, for a failure that has no advice of its own.
 kubeadm_attempts() {
-  local what=$1 end=$((SECONDS + $2 * ${TIMEOUT_FACTOR:-1})) pause=$3 cause=$4 next=$5 from
+  local what=$1 end=$((SECONDS + $2 * TIMEOUT_FACTOR)) pause=$3 cause=$4 next=$5 from
   while true; do
     from=$(stat -c %s "$log")
     attempt_output=""

@@ -6,7 +6,7 @@ set -euo pipefail
 # GROUP-1 to GROUP-COUNT in the cluster's namespace ha-kubernetes, and gives it back afterwards.
 
 # Seconds after which another worker may take a Lease, as its holder was killed or lost power.
-lease_seconds=$((300 * ${TIMEOUT_FACTOR:-1}))
+lease_seconds=$((300 * TIMEOUT_FACTOR))
 readonly LEASE_LINES='jsonpath={range .items[*]}{.metadata.name} {.metadata.resourceVersion} {.spec.holderIdentity}{"\n"}{end}'
 # The Lease that this host holds, and its resourceVersion.
 lease="" lease_version=""
@@ -39,7 +39,7 @@ lease_take() {
       esac
       ! lease_write "$name" "$version" "${param[host]}" || return 0
     done
-    [ $((SECONDS - began)) -lt $((3600 * ${TIMEOUT_FACTOR:-1})) ] || die "this host has waited $((60 * ${TIMEOUT_FACTOR:-1})) minutes for its turn to join" \
+    [ $((SECONDS - began)) -lt $((3600 * TIMEOUT_FACTOR)) ] || die "this host has waited $((60 * TIMEOUT_FACTOR)) minutes for its turn to join" \
       "the joins of other hosts take long, or the API does not answer" "kubectl -n ha-kubernetes get leases"
     # Ends this script if the ssh connection is gone: the operator has ended the `up` to which this join belongs.
     printf . >&3
