@@ -4,11 +4,11 @@ import { thisLab, type Lab } from "../lab/lab";
 import { RATE } from "../lab/probes/requests";
 import { messageOf } from "../ha/shared/errors";
 import { Progress } from "../ha/shared/progress";
-import { clear, measureScript, measureUp } from "./variants";
-import type { ScriptRun, UpRun } from "./figures";
-import { compactReport, measureCompact } from "./compact";
+import { clear, measureAddOns, measureScript, measureUp } from "./variants";
+import type { AddOnRun, ScriptRun, UpRun } from "./figures";
+import { buildCompact, compactReport, measureCompact } from "./compact";
 import { CpuMeter } from "./cpuTime";
-import { summary, traces } from "./report";
+import { addOnSummary, summary, traces } from "./report";
 import { saveFigures } from "./save";
 import { backupReport, measureBackup } from "./etcd/backup";
 import { measureRestores, restoreReport } from "./etcd/restore";
@@ -20,7 +20,7 @@ import { measureScale, scaleReport, type ScaleRun } from "./scale/scale";
 /** Minutes for one run of all variants, after which the benchmark is stopped; on 2 processors a run takes about 18. */
 const MINUTES_PER_RUN = 40;
 
-const VARIANTS = ["up", "by-hand", "services"] as const;
+const VARIANTS = ["compact", "up", "by-hand", "services"] as const;
 
 interface Options {
   runs: number;
@@ -60,8 +60,8 @@ const program = new Command("bench")
 
 program
   .command("compact")
-  .description("measures three hosts: their build against that of eleven, and writes while one loses power")
-  .option("--runs <n>", "builds of each shape", count, 3)
+  .description("measures writes while each of three hosts loses power")
+  .option("--runs <n>", "builds, each with three losses of power", count, 3)
   .addOption(saveOption())
   .action((options: Repeated) => repeat("compact", options, measureCompact, compactReport));
 
@@ -143,8 +143,9 @@ async function bench({ runs, addOnRuns = runs, variant, save }: Options): Promis
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => end(signal));
   const ups: UpRun[] = [];
   const scripts: ScriptRun[] = [];
-  const upsWithServices: UpRun[] = [];
-  const results = { ups, scripts, upsWithServices };
+  const upsWithServices: AddOnRun[] = [];
+  const compacts: number[] = [];
+  const results = { ups, scripts, upsWithServices, compacts };
   const wanted = (name: Options["variant"]) => variant === "all" || variant === name;
   const stage = async <T>(title: string, results: T[], measure: () => Promise<T>) => {
     if (ended !== undefined) throw new Error(`ended: ${ended}`);
@@ -153,24 +154,23 @@ async function bench({ runs, addOnRuns = runs, variant, save }: Options): Promis
   try {
     for (let i = 1; i <= runs; i++) {
       progress.say(`== run ${i} of ${runs}`);
-      if (wanted("up"))
-        await stage("`up`", ups, () => measureUp(lab, cpuMeter, progress, "without services"));
+      if (wanted("compact")) await stage("`up` of three hosts", compacts, () => buildCompact(lab, progress));
+      if (wanted("up")) await stage("`up`", ups, () => measureUp(lab, cpuMeter, progress));
       if (wanted("by-hand"))
         await stage("by-hand script", scripts, () => measureScript(lab, cpuMeter, progress));
       if (wanted("services") && i > runs - addOnRuns)
-        await stage("`up` with all services", upsWithServices, () =>
-          measureUp(lab, cpuMeter, progress, "with services"),
-        );
+        await stage("`up` with all services", upsWithServices, () => measureAddOns(lab, cpuMeter, progress));
     }
   } finally {
     clearTimeout(limit);
     await clear(lab);
     cpuMeter.stop();
     progress.stop();
-    if (ups.length + scripts.length + upsWithServices.length > 0)
-      process.stdout.write(`${summary(results)}\n${traces(results)}`);
+    if (Object.values(results).some((done) => done.length > 0))
+      process.stdout.write([summary(results), addOnSummary(results), traces(results)].join("\n"));
   }
   if (save) saveFigures("build", summary(results));
+  if (save && upsWithServices.length > 0) saveFigures("add-ons", addOnSummary(results));
 }
 
 /** Measures one number of workers after the other, and prints each row when it is known: the last one takes a quarter of an hour. */

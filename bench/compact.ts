@@ -4,13 +4,13 @@ import { retry } from "../components/host/retry";
 import { ETCDCTL_ENV, runOnHost } from "../lab/hostCommands";
 import * as hosts from "../lab/hosts/hosts";
 import type { Lab } from "../lab/lab";
-import { COMPACT_SHAPE, DEFAULT_SHAPE, hostsOf, PARTS, type Shape } from "../lab/labHosts";
+import { COMPACT_SHAPE, hostsOf, PARTS } from "../lab/labHosts";
 import { ApiWriter } from "../lab/probes/apiWriter";
 import { prepare, pulumiUp, writeKubeconfig } from "../lab/up";
 import { clear } from "./variants";
 
-/** Goals: the time of a build as a share of that of eleven hosts, and the seconds without an acknowledged write. */
-const GOAL = { share: 0.7, gap: 2 };
+/** Seconds without an acknowledged write that must not be reached. */
+const GOAL = 2;
 
 /** Seconds for which the writes go on after a loss of power. */
 const OBSERVED = 15;
@@ -27,45 +27,32 @@ interface PowerLoss {
   readonly lost: number;
 }
 
-/** One build of each shape, and the loss of each of the three hosts. */
-export interface CompactRun {
-  readonly eleven: number;
-  readonly three: number;
-  readonly losses: readonly PowerLoss[];
-}
-
-/** Builds eleven hosts and then three, both without add-ons, and cuts the power of each of the three in turn. */
-export async function measureCompact(lab: Lab, progress: Progress): Promise<CompactRun> {
-  const eleven = await secondsOfBuild(lab, DEFAULT_SHAPE, progress);
-  const three = await secondsOfBuild(lab, COMPACT_SHAPE, progress);
+/** Builds three hosts without add-ons, and cuts the power of each in turn. */
+export async function measureCompact(lab: Lab, progress: Progress): Promise<PowerLoss[]> {
+  await buildCompact(lab, progress);
   const losses: PowerLoss[] = [];
   for (const { name } of hostsOf(COMPACT_SHAPE)) {
     losses.push(await progress.stage(`${name} without power`, () => losePower(lab, name)));
     progress.say(JSON.stringify(losses.at(-1)));
   }
-  return { eleven, three, losses };
+  return losses;
 }
 
 /** The worst figures of the runs, as a Markdown table. */
-export function compactReport(runs: readonly CompactRun[]): string {
-  const worst = runs.reduce((a, b) => (b.three / b.eleven > a.three / a.eleven ? b : a));
-  const share = worst.three / worst.eleven;
+export function compactReport(runs: readonly PowerLoss[][]): string {
   const verdict = (met: boolean, goal: string): string => `${met ? "met" : "missed"}: ${goal}`;
   const row = (title: string, counts: (loss: PowerLoss) => boolean): string[] => {
-    const losses = runs.flatMap((run) => run.losses).filter(counts);
+    const losses = runs.flat().filter(counts);
     if (losses.length === 0) return [];
     const [gap, failed, lost] = (["gap", "failed", "lost"] as const).map((key) =>
       Math.max(...losses.map((loss) => loss[key])),
     ) as [number, number, number];
     const figure = `${gap.toFixed(2)} s; ${failed} failed, ${lost} lost`;
-    return [
-      `| ${title} | ${losses.length} | ${figure} | ${verdict(gap < GOAL.gap, `under ${GOAL.gap} s`)} |`,
-    ];
+    return [`| ${title} | ${losses.length} | ${figure} | ${verdict(gap < GOAL, `under ${GOAL} s`)} |`];
   };
   return [
     "| figure | runs | worst | goal |",
     "| --- | --- | --- | --- |",
-    `| \`up\`, three hosts : eleven | ${runs.length} | ${share.toFixed(2)} x (${worst.three.toFixed(0)} s : ${worst.eleven.toFixed(0)} s) | ${verdict(share <= GOAL.share, `at most ${GOAL.share} x`)} |`,
     ...row("gap of writes, host with the VIP and etcd's leader", (loss) => loss.hadVip && loss.ledEtcd),
     ...row("gap of writes, host with the VIP", (loss) => loss.hadVip && !loss.ledEtcd),
     ...row("gap of writes, host with etcd's leader", (loss) => !loss.hadVip && loss.ledEtcd),
@@ -74,9 +61,10 @@ export function compactReport(runs: readonly CompactRun[]): string {
   ].join("\n");
 }
 
-async function secondsOfBuild(lab: Lab, shape: Shape, progress: Progress): Promise<number> {
+/** Builds three new hosts without add-ons; gives the seconds of `up`. */
+export async function buildCompact(lab: Lab, progress: Progress): Promise<number> {
   await clear(lab);
-  const engine = await prepare(lab, { ...shape, without: PARTS }, progress);
+  const engine = await prepare(lab, { ...COMPACT_SHAPE, without: PARTS }, progress);
   const start = performance.now();
   await pulumiUp(lab, engine, progress);
   const seconds = (performance.now() - start) / 1000;

@@ -17,7 +17,7 @@ export interface CpuTime {
   free: number;
 }
 
-/** One run of `pulumi up` on newly booted hosts, of a second `up` and of a preview; times in seconds. */
+/** One run of `pulumi up` on newly booted hosts; times in seconds. */
 export interface UpRun {
   total: number;
   /** From the start of the process to the first operation on a host or in the API. */
@@ -28,18 +28,22 @@ export interface UpRun {
   shutdown: number;
   /** All of `npm run lab` without a lab: boot, bundle server, stack, `up`. */
   fromNothing: number;
+  health: number;
+  cpu: CpuTime;
+  steps: Step[];
+  criticalPath: Step[];
+}
+
+/** The same with all add-ons, and then a second `up` and a preview. */
+export interface AddOnRun extends UpRun {
   second: number;
   preview: number;
-  health: number;
   /** Percentage of the machine's CPU time that the idle hosts use. */
-  idle?: number;
+  idle: number;
   /** Memory that all hosts use after the `up`, in GiB. */
   memory: number;
   /** Changes that the second `up` and the preview made or planned; must be 0. */
   changes: number;
-  cpu: CpuTime;
-  steps: Step[];
-  criticalPath: Step[];
 }
 
 /** One run of the by-hand script; `total` in seconds. */
@@ -93,8 +97,9 @@ type Run = Pick<UpRun, "total" | "cpu">;
 export function rows(
   ups: readonly UpRun[],
   scripts: readonly ScriptRun[],
-  upsWithServices: readonly UpRun[],
+  compacts: readonly number[],
 ): Row[] {
+  const shares = compacts.flatMap((seconds, i) => (ups[i] ? [seconds / ups[i].total] : []));
   return [
     ...upRows(ups),
     ...cpuRows("`up`", ups),
@@ -102,11 +107,13 @@ export function rows(
     ...cpuRows("by hand", scripts),
     ...ratio("`up` without start-up : script", ups, scripts, (run) => run.total - startupOf(run), 1.1),
     ...ratio("CPU time, `up` : script", ups, scripts, ({ cpu }) => cpu.hosts + cpu.machine),
-    ...serviceRows(ups, upsWithServices),
+    ...row("`up` of three hosts", compacts, (seconds) => seconds),
+    ...row("three hosts : eleven", shares, (share) => share, 0.7, "x"),
   ];
 }
 
-function serviceRows(ups: readonly UpRun[], upsWithServices: readonly UpRun[]): Row[] {
+/** The table of the runs with all add-ons. */
+export function serviceRows(ups: readonly UpRun[], upsWithServices: readonly AddOnRun[]): Row[] {
   // From the end, as the first runs may have left the add-ons out.
   const pairs = upsWithServices
     .toReversed()
@@ -116,7 +123,7 @@ function serviceRows(ups: readonly UpRun[], upsWithServices: readonly UpRun[]): 
     ...row("`up` with all add-ons", upsWithServices, ({ total }) => total),
     ...row("- added by the add-ons", pairs, ([all, bare]) => all.total - bare.total, 90),
     ...row("- memory of the hosts, all add-ons", upsWithServices, ({ memory }) => memory, 8, "GiB"),
-    ...row("- CPU time of the idle hosts, all add-ons", upsWithServices, ({ idle = NaN }) => idle, 45, "%"),
+    ...row("- CPU time of the idle hosts, all add-ons", upsWithServices, ({ idle }) => idle, 45, "%"),
     ...row("`ha health`, all add-ons", upsWithServices, ({ health }) => health),
     ...row("second `up`, 0 changes", upsWithServices, ({ second }) => second, 15),
     ...row("`preview`, 0 changes", upsWithServices, ({ preview }) => preview, 15),

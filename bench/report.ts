@@ -1,6 +1,16 @@
 import type { TracedStep } from "../lab/events";
 import { traceTable } from "../lab/trace";
-import { medianRun, rows, secondsOf, type Row, type ScriptRun, type Step, type UpRun } from "./figures";
+import {
+  medianRun,
+  rows,
+  secondsOf,
+  serviceRows,
+  type AddOnRun,
+  type Row,
+  type ScriptRun,
+  type Step,
+  type UpRun,
+} from "./figures";
 
 /** The runs of each variant. */
 export interface Runs {
@@ -8,16 +18,22 @@ export interface Runs {
   ups: readonly UpRun[];
   /** Runs of the by-hand script. */
   scripts: readonly ScriptRun[];
-  upsWithServices: readonly UpRun[];
+  upsWithServices: readonly AddOnRun[];
+  /** Seconds of `up` with three hosts. */
+  compacts: readonly number[];
 }
 
-/** The table of figures as Markdown. */
-export function summary({ ups, scripts, upsWithServices }: Runs): string {
-  const parts = [
-    `Runs: ${ups.length} without add-ons, ${scripts.length} by hand, ${upsWithServices.length} with all add-ons.\n`,
-    table(rows(ups, scripts, upsWithServices)),
-  ];
-  const changes = [...ups, ...upsWithServices].reduce((sum, run) => sum + run.changes, 0);
+/** The table of figures without add-ons, as Markdown. */
+export function summary({ ups, scripts, compacts }: Runs): string {
+  const runs = `Runs: ${ups.length} with eleven hosts, ${scripts.length} by hand, ${compacts.length} with three hosts.`;
+  return `${runs}\n\n${table(rows(ups, scripts, compacts))}`;
+}
+
+/** The same with all add-ons; empty without such a run. */
+export function addOnSummary({ ups, upsWithServices }: Runs): string {
+  if (upsWithServices.length === 0) return "";
+  const parts = [`Runs: ${upsWithServices.length}.\n`, table(serviceRows(ups, upsWithServices))];
+  const changes = upsWithServices.reduce((sum, run) => sum + run.changes, 0);
   if (changes > 0)
     parts.push(`**The second \`up\` and the preview must change nothing, but had ${changes} changes.**\n`);
   return parts.join("\n");

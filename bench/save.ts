@@ -4,6 +4,7 @@ import { writeSection } from "../test/docs/markdown";
 /** Sections of docs/performance.md; `--save` of one benchmark replaces one of them. */
 export const SECTIONS = [
   "build",
+  "add-ons",
   "compact",
   "upgrade",
   "hosts",

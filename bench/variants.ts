@@ -6,12 +6,12 @@ import type { TracedStep } from "../lab/events";
 import { down, memory } from "../lab/hosts/hosts";
 import { inLabNetwork, type Lab } from "../lab/lab";
 import type { Progress } from "../ha/shared/progress";
-import { DEFAULT_SHAPE, PARTS } from "../lab/labHosts";
-import { operate, prepare, pulumiUp, readState, writeKubeconfig } from "../lab/up";
+import { DEFAULT_SHAPE, PARTS, type Shape } from "../lab/labHosts";
+import { engineOf, operate, prepare, pulumiUp, readState, writeKubeconfig } from "../lab/up";
 import { BUNDLE_URL, renderByHand } from "./by-hand/render";
 import { criticalPath, dependenciesOf } from "./criticalPath";
 import type { CpuMeter } from "./cpuTime";
-import type { ScriptRun, Step, UpRun } from "./figures";
+import type { AddOnRun, ScriptRun, Step, UpRun } from "./figures";
 import { idleLoad, requireHealth } from "./standing";
 
 /** The lab's default hosts, with a cluster without services. */
@@ -26,16 +26,15 @@ export async function clear(lab: Lab): Promise<void> {
   await rm(lab.dir, { recursive: true, force: true });
 }
 
-/** Measures `pulumi up` on newly booted hosts, then a second `up`, a preview, `ha health` and, with services, the idle cluster. */
+/** Measures `pulumi up` on newly booted hosts, and then `ha health`. */
 export async function measureUp(
   lab: Lab,
   cpuMeter: CpuMeter,
   progress: Progress,
-  services: "without services" | "with services",
+  shape: Shape = WITHOUT_SERVICES,
 ): Promise<UpRun> {
   await clear(lab);
   const start = Date.now();
-  const shape = services === "with services" ? DEFAULT_SHAPE : WITHOUT_SERVICES;
   const engine = await prepare(lab, shape, progress);
   const usedCpu = cpuMeter.start();
   const [follower, total] = await timed(() => pulumiUp(lab, engine, progress));
@@ -45,24 +44,33 @@ export async function measureUp(
   const { steps } = follower;
   const startup = Math.min(...steps.map((step) => step.from)) / 1000;
   const end = Math.max(...steps.map((step) => step.to)) / 1000;
-  const [again, second] = await timed(() => pulumiUp(lab, engine, progress));
-  const [shown, preview] = await timed(() => operate(lab, engine, progress, ["preview", "--parallel", "48"]));
   const [, health] = await timed(() => progress.stage("ha health", () => requireHealth(lab)));
   return {
     total,
     health,
-    ...(services === "with services" && { idle: await progress.stage("idle", () => idleLoad(cpuMeter)) }),
     startup,
     operations: end - startup,
     shutdown: total - end,
     fromNothing,
+    cpu,
+    steps,
+    criticalPath: await criticalPathOf(lab, steps),
+  };
+}
+
+/** The same with all add-ons, and then a second `up`, a preview and the idle cluster. */
+export async function measureAddOns(lab: Lab, cpuMeter: CpuMeter, progress: Progress): Promise<AddOnRun> {
+  const build = await measureUp(lab, cpuMeter, progress, DEFAULT_SHAPE);
+  const engine = await engineOf(lab);
+  const [again, second] = await timed(() => pulumiUp(lab, engine, progress));
+  const [shown, preview] = await timed(() => operate(lab, engine, progress, ["preview", "--parallel", "48"]));
+  return {
+    ...build,
+    idle: await progress.stage("idle", () => idleLoad(cpuMeter)),
     second,
     preview,
     memory: Object.values(await memory(lab)).reduce((sum, bytes) => sum + bytes, 0) / 2 ** 30,
     changes: changesOf(again.changes) + changesOf(shown.changes),
-    cpu,
-    steps,
-    criticalPath: await criticalPathOf(lab, steps),
   };
 }
 

@@ -1,10 +1,18 @@
 import { strict as assert } from "node:assert";
-import { medianRun, rows, secondsOf, spread, type ScriptRun, type UpRun } from "../../../bench/figures";
+import {
+  medianRun,
+  rows,
+  secondsOf,
+  spread,
+  type ScriptRun,
+  serviceRows,
+  type AddOnRun,
+} from "../../../bench/figures";
 import { table } from "../../../bench/report";
 
 const step = (name: string, from: number, to: number) => ({ name, from, to });
 
-function upRun(change: Partial<UpRun>): UpRun {
+function upRun(change: Partial<AddOnRun>): AddOnRun {
   return {
     total: 100,
     startup: 10,
@@ -73,10 +81,12 @@ describe("figures of the benchmark", () => {
   });
 
   it("tell which goals are met and which are missed", () => {
-    const text = table(
-      rows([upRun({ total: 130 })], [scriptRun(60)], [upRun({ total: 150, second: 15, memory: 9 })]),
-    );
+    const text = table([
+      ...rows([upRun({ total: 130 })], [scriptRun(60)], [78]),
+      ...serviceRows([upRun({ total: 130 })], [upRun({ total: 150, second: 15, memory: 9 })]),
+    ]);
     assert.match(text, /^\| `up`, from booted .* \| 130\.0 s \| .* \| missed: at most 100 s \|$/m);
+    assert.match(text, /^\| three hosts : eleven \| 0\.60 x \| .* \| met: at most 0\.7 x \|$/m);
     assert.match(text, /^\| second `up`.* \| met: at most 15 s \|$/m);
     assert.match(text, /^\| - added by the add-ons \| 20\.0 s \| .* \| met: at most 90 s \|$/m);
     assert.match(text, /^\| - memory .* \| 9\.0 GiB \| .* \| missed: at most 8 GiB \|$/m);
