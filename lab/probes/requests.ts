@@ -35,7 +35,8 @@ export interface Ended {
 
 /** Sends request after request with the load generator Vegeta; {@link endedRequests} reads the client's lines. */
 export async function startRequests(lab: Lab, { url, rate, posts }: Requests): Promise<Client> {
-  const vegeta = await vegetaOf(lab);
+  // Further threads would spin for work at real-time priority, on the CPUs of the cluster.
+  const vegeta = `GOMAXPROCS=1 GOGC=400 ${await vegetaOf(lab)}`;
   const attack = `attack -rate=${rate}/s -duration=0 -timeout=${TIMEOUT}s -insecure -max-body=0`;
   // GET requests have new connections, as new clients do. Writers share one connection of HTTP/2, as the clients of Kubernetes do. With
   // HTTP/1.1 a write is lost if it is sent just as an API server ends and closes its idle connections (RFC 9112, section 9.5).
