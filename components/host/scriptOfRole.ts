@@ -67,7 +67,8 @@ export function partsOfRole(cluster: ClusterSpec, args: RoleArgs): ScriptParts {
       FORMAT: String(FORMAT),
       MACHINE: MACHINE[cluster.architecture],
       ARTIFACT_BASE: artifactBase(cluster.artifacts),
-      MANIFEST_SHA256: cluster.artifacts.manifestSha256 ?? "",
+      // Load balancers download nothing, so another bundle must not run their phases.
+      MANIFEST_SHA256: args.role === "loadbalancer" ? "" : (cluster.artifacts.manifestSha256 ?? ""),
       FIREWALL_RULES: firewallPath(args.secondRole),
       OWN_NAME: ownName(args.secondRole ?? false),
       ...timeoutVariables(cluster),

@@ -48,10 +48,12 @@ const LATER_KEYS: readonly SettingKey[] = [
 
 /** Every setting of the config. The functions below and docs/operations/changes.md read this table. The page has one row for `profile`. */
 export const SETTINGS: readonly Setting[] = [
-  setting("name", "by up", "in the kubeconfig and `ha`; resources and backups keep the first name, which `ha adopt` and a rebuild need", [
+  setting(
     "name",
-    (c) => c.name,
-  ]),
+    "by up",
+    "in the kubeconfig and `ha`; resources and backups keep the first name, which `ha adopt` and a rebuild need",
+    ["name", (c) => c.name],
+  ),
   setting("topology", "never", "kubeadm can't convert between stacked and external etcd", [
     "topology",
     (c) => c.topology,
@@ -67,20 +69,20 @@ export const SETTINGS: readonly Setting[] = [
     "endpoint.address",
     (c) => c.endpoint.address,
   ]),
-  setting("endpoint.dnsName", "by up", `${API_SERVERS}; with HAProxy, add it to \`controlPlane.extraSans\` one \`up\` earlier`, [
+  setting(
     "endpoint.dnsName",
-    (c) => c.endpoint.dnsName,
-  ]),
+    "by up",
+    `${API_SERVERS}; with HAProxy, add it to \`controlPlane.extraSans\` one \`up\` earlier`,
+    ["endpoint.dnsName", (c) => c.endpoint.dnsName],
+  ),
   setting("endpoint.port", "never", "it is in every node's kubeconfig", [
     "endpoint.port",
     (c) => String(c.endpoint.port),
   ]),
-  setting(
+  setting("loadBalancer.mode", "by up", "you [move the address](../networks.md#changing-the-load-balancer)", [
     "loadBalancer.mode",
-    "by up",
-    "you [move the address](../networks.md#changing-the-load-balancer)",
-    ["loadBalancer.mode", (c) => c.loadBalancer.mode],
-  ),
+    (c) => c.loadBalancer.mode,
+  ]),
   setting("loadBalancer", "by up", "the load balancers take it one after the other"),
   setting("network.cni", "never", "all pods would have to change networks at once", [
     "network.cni",
@@ -185,7 +187,11 @@ export const SETTINGS: readonly Setting[] = [
   setting(HOST_LISTS.etcd, "by up", "new ones copy the data, then others [leave](hosts.md)"),
   setting(HOST_LISTS.worker, "by up", "new ones join, then others [leave](hosts.md)"),
   setting(HOST_LISTS.loadbalancer, "by up", "a new one is ready before another one [leaves](hosts.md)"),
-  setting("hosts[].name, address, role", "never", "they are in its certificates and its Node, which kubeadm makes at the join: [replace the host](hosts.md)"),
+  setting(
+    "hosts[].name, address, role",
+    "never",
+    "they are in its certificates and its Node, which kubeadm makes at the join: [replace the host](hosts.md)",
+  ),
   setting("hosts[].rack, zone", "on new hosts", "a node keeps those that it joined with"),
   setting("hosts[].labels, taints", "by up", "no kubelet restarts for them"),
   ...CA_NAMES.map((ca) =>
@@ -246,5 +252,10 @@ export function changesSince(record: ClusterRecord, cluster: Cluster): Problem[]
       message: `was ${settings[key] || "nothing"} when the cluster was built, and up can't change that on a running cluster`,
       cure: "take the change back, or build a new cluster beside this one",
     }));
-  return [...fixed, ...unverifiableName(record, cluster), ...changedHosts(record, cluster), ...pathProblems(record, cluster)];
+  return [
+    ...fixed,
+    ...unverifiableName(record, cluster),
+    ...changedHosts(record, cluster),
+    ...pathProblems(record, cluster),
+  ];
 }

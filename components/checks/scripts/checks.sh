@@ -94,13 +94,10 @@ all_checks() {
 # settle GROUP FILE: repeats a group of checks until none fails or the time is over, and writes its last findings to FILE. After each try it
 # prints the first failure.
 settle() {
-  # The pauses grow, as the checks take CPU time from services that are still starting: repeated every two seconds they use a third of a
-  # CPU. The group "network" mostly waits in a watch, and takes longest anyway, so it is repeated soon.
-  local pause=2
-  [ "$1" != network ] || pause=0.3
+  local pause=2 woken=""
   while :; do
     "check_$1" >"$2"
-    grep -q '^fail' "$2" || return 0
+    grep -q '^fail' "$2" || { : >"$2.passed" && return 0; }
     [ "$EPOCHSECONDS" -lt $((started + patience)) ] || return 0
     # The kubelet tries the pull again, but a wrong image name should be reported soon.
     ! pull_is_hopeless "$2" || [ "$EPOCHSECONDS" -lt $((started + ${param[pull]:-45} * ${param[factor]:-1})) ] || return 0
@@ -108,9 +105,23 @@ settle() {
     ! paths_are_hopeless "$2" || : >"$work/hopeless"
     [ ! -e "$work/hopeless" ] || return 0
     echo "checks.sh: after $((EPOCHSECONDS - started)) s: $(grep -m 1 '^fail' "$2" | cut -f 2,3)" >&"$progress"
-    sleep "$pause"
-    [ "$1" = network ] || [ "$pause" -ge 8 ] || pause=$((pause * 3 / 2))
+    # The group "network" mostly waits in a watch, and takes longest anyway.
+    if [ "$1" = network ]; then sleep 0.3; else growing_pause; fi
   done
+}
+
+# growing_pause: waits longer each time, as the checks take CPU time from services that are still starting: repeated every two seconds they use a
+# third of a CPU. The pauses begin anew when the pod network works, as most pods have only waited for that.
+growing_pause() {
+  local left
+  for ((left = pause; left > 0; left--)); do
+    if [ -z "$woken" ] && [ -e "$work/network.passed" ]; then
+      woken=yes pause=1
+      return
+    fi
+    sleep 1
+  done
+  [ "$pause" -ge 8 ] || pause=$(((pause * 3 + 1) / 2))
 }
 
 # pull_is_hopeless FILE: true if the findings name an image that another try won't bring. After a timeout, a 5xx or a rate limit one may.

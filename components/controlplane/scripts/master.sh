@@ -18,7 +18,7 @@ phase_stage() {
   if [ -z "$ETCD_ENDPOINTS" ]; then
     # kubeadm sets this mode only if it makes the folder itself.
     install -d -m 0700 /var/lib/etcd
-    step "etcd's programs" fetch_artifact etcd
+    step "etcd's programs" stacked_programs
     step "restore packages" restore_packages
   fi
   step "firewall packages" host_firewall_packages
@@ -40,8 +40,8 @@ phase_apply() {
   step "files" master_files
   node_taints
   step "firewall" host_firewall
-  # Stacked etcd runs in a pod, but backup and restore need its programs on the host. They get another version together with the member.
-  if [ -z "$ETCD_ENDPOINTS" ] && ! { node_is_built && [ -x /usr/local/bin/etcdutl ]; }; then step "etcd's programs" install_tar etcd /usr/local/bin; fi
+  # A node that joins again was a built one when it was staged.
+  [ -n "$ETCD_ENDPOINTS" ] || node_is_built || stacked_programs
   if node_is_built; then
     master_update
   else

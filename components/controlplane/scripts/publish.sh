@@ -28,20 +28,28 @@ note_upgrade() {
 # upgrade_add_ons: kubeadm's rights, CoreDNS and kube-proxy. These phases keep the operator's Corefile, number of replicas and settings of
 # kube-proxy. They would create an add-on again that the operator has replaced, as Cilium does kube-proxy.
 upgrade_add_ons() {
-  local config=$WANTED/upgrade.conf patches=$WANTED/patches phase phases=(bootstrap-token) present
+  local config=$WANTED/upgrade.conf patches=$WANTED/patches phase phases=(bootstrap-token) present jobs=()
   embedded coredns.yaml | put_file "$patches/corednsdeployment+strategic.yaml" 0600
   printf 'apiVersion: kubeadm.k8s.io/v1beta4\nkind: UpgradeConfiguration\napply: {kubernetesVersion: v%s, patches: {directory: %s}}\n' \
     "$KUBERNETES_VERSION" "$patches" >"$config"
   present=$(own_kubectl -n kube-system get deployment/coredns daemonset/kube-proxy --ignore-not-found -o name)
   for phase in $present; do phases+=("addon ${phase#*/}"); done
+  # None needs another.
   for phase in "${phases[@]}"; do
-    # shellcheck disable=SC2086
-    attempt_output=$(kubeadm upgrade apply phase $phase --config "$config" 2>&1) ||
-      die "kubeadm upgrade apply phase $phase failed: $(kubeadm_error)" "the API was not ready, or an edit of that add-on" "ha health, then pulumi up again"
-    echo "$attempt_output"
-    [[ $attempt_output != *"have not been upgraded"* ]] || die "kubeadm does not upgrade the add-ons: $(tail -n 1 <<<"$attempt_output" | cut -c1-300)" \
-      "a control plane node that is not in the config runs another version" "kubectl get nodes; remove it, then pulumi up again"
+    upgrade_phase "$phase" "$config" &
+    jobs+=($!)
   done
+  await_jobs "${jobs[@]}"
   # Its rules stay while it restarts.
   [[ $present != *kube-proxy* ]] || proxy_kubectl patch daemonset kube-proxy -p "$PROXY_BATCHES"
+}
+
+# upgrade_phase PHASE CONFIG: runs a phase of `kubeadm upgrade apply`.
+upgrade_phase() {
+  # shellcheck disable=SC2086
+  attempt_output=$(kubeadm upgrade apply phase $1 --config "$2" 2>&1) ||
+    die "kubeadm upgrade apply phase $1 failed: $(kubeadm_error)" "the API was not ready, or an edit of that add-on" "ha health, then pulumi up again"
+  echo "$attempt_output"
+  [[ $attempt_output != *"have not been upgraded"* ]] || die "kubeadm does not upgrade the add-ons: $(tail -n 1 <<<"$attempt_output" | cut -c1-300)" \
+    "a control plane node that is not in the config runs another version" "kubectl get nodes; remove it, then pulumi up again"
 }

@@ -7,7 +7,7 @@ set -euo pipefail
 # Moves the pods of nodes to other nodes, and lets no new ones start there. Parameters: `node`, names separated by commas; for errors `purpose`,
 # as "rebooted", and the `command` to run again; `seconds` for all pods to end.
 phase_drain() {
-  local node job jobs=() code=0
+  local node jobs=()
   for node in ${param[node]//,/ }; do
     is_node "$node" || die "the cluster has no node $node" "the host has not joined yet, or was removed" "pulumi up"
   done
@@ -23,8 +23,7 @@ phase_drain() {
     { drain_node "$node" "${param[purpose]:-rebooted}" "${param[command]:-ha reboot $node}" || true; } &
     jobs+=($!)
   done
-  for job in "${jobs[@]}"; do wait "$job" || code=$?; done
-  [ "$code" -eq 0 ] || exit "$code"
+  await_jobs "${jobs[@]}"
 }
 
 # controllers_lead: waits until the leader of the controller-managers has renewed its Lease.

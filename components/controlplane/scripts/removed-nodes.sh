@@ -17,8 +17,8 @@ bootstrap_objects() {
   local old
   old=$(own_kubectl get validatingadmissionpolicy "$LEASE_POLICY" --ignore-not-found -o name)
   [ -z "$old" ] || annotate_removed_nodes
-  # To validate the objects, kubectl would read the schema of all kinds, which takes a new API server seconds to make.
-  embedded bootstrap.yaml | own_kubectl apply --validate=false -f -
+  # To validate or patch the objects, kubectl would read the schema of all kinds, which takes a new API server seconds to make.
+  embedded bootstrap.yaml | own_kubectl apply --validate=false --openapi-patch=false -f -
   [ -n "$old" ] || return 0
   # API servers compile changed policies once a second.
   sleep 2

@@ -4,6 +4,11 @@ set -euo pipefail
 
 # Stacked etcd, whose members kubeadm runs on the masters.
 
+# stacked_programs: etcd runs in a pod, but backup and restore need its programs on the host. They get another version together with the member.
+stacked_programs() {
+  if node_is_built && [ -x /usr/local/bin/etcdutl ]; then fetch_artifact etcd; else install_tar etcd /usr/local/bin; fi
+}
+
 # stacked_snapshot: sets `snapshot` to the file from which to build the cluster; empty for a new cluster.
 stacked_snapshot() {
   local wanted newest

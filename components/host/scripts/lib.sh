@@ -173,6 +173,13 @@ retry_briefly() {
   done
 }
 
+# await_jobs PID...: waits for all of these jobs, and then ends the script if one has failed.
+await_jobs() {
+  local job code=0
+  for job in "$@"; do wait "$job" || code=$?; done
+  [ "$code" -eq 0 ] || exit "$code"
+}
+
 # default_gc: takes back the settings of goSettings.ts, with which etcd's programs would be slow on a large database.
 default_gc() {
   unset GOGC GOMEMLIMIT
@@ -282,12 +289,14 @@ inputs_changed() {
 # start_unit UNIT FILE...: enables a unit, and restarts it if it does not run or one of its files has changed since its last start. The files
 # are noted after the restart, so that the next run repeats a restart that was killed.
 start_unit() {
-  local unit=$1 loaded
+  local unit=$1 loaded current=""
+  if [ "$(cat "$STATE_DIR/applied/$unit" 2>/dev/null)" = "$(files_sum "${@:2}")" ] && systemctl is-active --quiet "$unit"; then current=yes; fi
   # A reload reads all units, for 0.3 s of CPU time. One that is not in memory is read at its start.
+  if [ -n "$current" ] && [ "$(systemctl show --value -p NeedDaemonReload "$unit")" = no ] && systemctl is-enabled --quiet "$unit"; then return; fi
   loaded=$(systemctl list-units --all --no-legend "${unit%.*}.*") || loaded=unknown
   systemctl enable --quiet --no-reload "$unit"
   [ -z "$loaded" ] || systemctl daemon-reload
-  if [ "$(cat "$STATE_DIR/applied/$unit" 2>/dev/null)" != "$(files_sum "${@:2}")" ] || ! systemctl is-active --quiet "$unit"; then
+  if [ -z "$current" ]; then
     systemctl restart "$unit" || die "the service $unit does not start: $(why_not "$unit")" \
       "that error" "on the host: journalctl -u $unit -n 50"
     note_start "$@"

@@ -74,9 +74,9 @@ node_restart() {
   { ! defined static_pods_end || static_pods_end; } && systemctl daemon-reload && systemctl restart containerd kubelet && all_works
 }
 
-# all_works: node_works, and then the same for new containers and for the static pods that were ended.
+# all_works: whether new containers start, which is tried while the kubelet starts; node_works; and the same for the static pods that were ended.
 all_works() {
-  node_works && { [ ! -e "$BEFORE/node/started-containers" ] || step "new container" container_starts; } && { ! defined static_pods_back || static_pods_back; }
+  { [ ! -e "$BEFORE/node/started-containers" ] || step "new container" container_starts; } && node_works && { ! defined static_pods_back || static_pods_back; }
 }
 
 # container_starts: true if the runtime starts a container; otherwise it sets `failure`. Running pods don't show that: they outlive a runc that

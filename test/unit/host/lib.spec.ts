@@ -227,6 +227,19 @@ describe("lib.sh", () => {
       assert.equal(reloads(), 1);
     });
 
+    it("reloads systemd for a unit that runs with its files only if a drop-in has changed", async () => {
+      const reloadsAfter = async (needed: string) => {
+        host.fake("systemctl", `case $1 in list-units) echo some.service ;; show) echo ${needed} ;; esac`);
+        await log(start);
+        return host.calls("systemctl").filter((call) => call === "daemon-reload").length;
+      };
+      assert.deepEqual(
+        [await reloadsAfter("no"), await reloadsAfter("no"), await reloadsAfter("yes")],
+        [1, 1, 2],
+      );
+      assert.equal(restarts(), 1);
+    });
+
     it("restarts it again after a failed restart, and reports the error in its journal", async () => {
       host.fake("systemctl", "[ $1 != restart ]");
       host.fake("journalctl", "echo starting; echo 'Error: port taken'; echo bye");

@@ -5,7 +5,16 @@ import { MASTERS, removeAll, STACKED, withNewHosts } from "../../support/cluster
 import { assertWiped } from "../../support/hostAssertions";
 import { deleteLines, restoreLines } from "../../support/hostLines";
 import { kubectl } from "../../support/kubectl";
-import { assertUpChangesNothing, editConfig, failingUp, lab, progress, runOn, saveKubeconfig, up } from "../../support/lab";
+import {
+  assertUpChangesNothing,
+  editConfig,
+  failingUp,
+  lab,
+  progress,
+  runOn,
+  saveKubeconfig,
+  up,
+} from "../../support/lab";
 import { startOwnBalancer } from "../../support/ownBalancer";
 import { eventually } from "../../support/timeouts";
 import { processesOn } from "../../support/upgrade";
