@@ -178,5 +178,7 @@ checks_main() {
 }
 
 if ! declare -F become_root >/dev/null && [ "${BASH_SOURCE[0]}" = "$0" ]; then
+  # shellcheck source-path=SCRIPTDIR source=parts.sh
+  declare -F check_api >/dev/null || . "$(dirname "$0")/parts.sh"
   checks_main "$@"
 fi

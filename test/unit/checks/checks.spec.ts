@@ -3,7 +3,7 @@ import { assertGolden } from "../../golden/golden";
 import { withFakeCluster, healthy, lease, node, pod, type FakeCluster } from "./fakeCluster";
 
 describe("checks.sh", () => {
-  const { run, seen, noted } = withFakeCluster();
+  const { run, runFile, seen, noted } = withFakeCluster();
   const fast = (check: string, change: Partial<FakeCluster>, ...args: string[]) =>
     seen(check, change, "--fast", ...args);
 
@@ -28,6 +28,16 @@ describe("checks.sh", () => {
   it("reads nodes, pods, sets and Leases by the recorded template", () => {
     run({}, "--fast");
     assertGolden("checks-facts.gotmpl", noted("template"));
+  });
+
+  it("does the same when an operator runs that file itself", () => {
+    const outcome = ({ findings, status }: ReturnType<typeof run>) => ({
+      status,
+      verdicts: findings.map(({ check, verdict }) => `${check} ${verdict}`),
+      template: noted("template"),
+      objects: noted("applied").replaceAll(/checks-\d+/g, ""),
+    });
+    assert.deepEqual(outcome(runFile("etcd=10.0.0.1")), outcome(run({}, "etcd=10.0.0.1")));
   });
 
   it("creates no pods with --fast", () => {

@@ -141,6 +141,7 @@ function runChecks(
   folder: string,
   change: Partial<FakeCluster>,
   args: string[],
+  script = join(folder, "checks.sh"),
 ): { findings: Finding[]; status: number | null; stderr: string } {
   const cluster = { ...healthy(), ...change };
   mkdirSync(join(folder, "bin"), { recursive: true });
@@ -171,7 +172,7 @@ function runChecks(
   writeFileSync(join(folder, "checks.sh"), standaloneChecks());
   const { stdout, stderr, status } = spawnSync(
     "bash",
-    [join(folder, "checks.sh"), join(folder, "kubeconfig"), "deadline=0", `etcd_key=${folder}/key`, ...args],
+    [script, join(folder, "kubeconfig"), "deadline=0", `etcd_key=${folder}/key`, ...args],
     {
       env: { PATH: `${join(folder, "bin")}:/usr/bin:/bin`, FAKE_CLUSTER: folder, TMPDIR: folder },
       encoding: "utf8",
@@ -192,5 +193,8 @@ export function withFakeCluster() {
   };
   /** A file in which the fake programs have recorded their calls. */
   const noted = (file: string) => readFileSync(join(folder(), file), "utf8");
-  return { run, seen, noted };
+  /** Runs checks.sh where it lies, as the manual says. */
+  const runFile = (...args: string[]) =>
+    runChecks(folder(), {}, args, join(__dirname, "../../../components/checks/scripts/checks.sh"));
+  return { run, runFile, seen, noted };
 }
