@@ -73,8 +73,9 @@ export class LoadBalancerPair extends HostGroup {
         { length: 32, special: false },
         { parent: this },
       );
-      this.statsPassword = pulumi.secret(password.result);
-      const { staged, applied } = this.build(name, args, this.statsPassword);
+      const secret = pulumi.secret(password.result);
+      if (members.length > 0) this.statsPassword = secret;
+      const { staged, applied } = this.build(name, args, secret);
       this.ready = staged;
       this.changed = applied;
     }

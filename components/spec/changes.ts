@@ -223,6 +223,11 @@ function valuesOf(cluster: Cluster, wanted?: Effect): { key: SettingKey; path: s
   });
 }
 
+/** The values that a cluster keeps for life. Its first name is one: a later one is `newName`. */
+function fixedValues(cluster: Cluster): ReturnType<typeof valuesOf> {
+  return [{ key: "name", path: "name", now: cluster.name }, ...valuesOf(cluster, "never")];
+}
+
 /** The settings of a cluster, for its record. */
 export function settingsOf(cluster: Cluster): ClusterRecord["settings"] {
   return Object.fromEntries(valuesOf(cluster).map(({ key, now }) => [key, now]));
@@ -234,9 +239,9 @@ export function recordedSettings({ settings }: ClusterRecord): ClusterRecord["se
   return { ...Object.fromEntries(LATER_KEYS.map((key) => [key, ""])), ...settings };
 }
 
-/** Settings that a node notes when it is built, "KEY<tab>VALUE" a line; it refuses other values. With the name, as a stack that has lost its record would move the backups. */
+/** Settings that a node notes when it is built, "KEY<tab>VALUE" a line; it refuses other values. */
 export function noteOfNode(cluster: Cluster): string {
-  return [{ key: "name", now: cluster.name }, ...valuesOf(cluster, "never")]
+  return fixedValues(cluster)
     .map(({ key, now }) => `${key}\t${now}`)
     .join("\n");
 }
@@ -244,7 +249,7 @@ export function noteOfNode(cluster: Cluster): string {
 /** Settings of a running cluster that the config changes although `up` can't. */
 export function changesSince(record: ClusterRecord, cluster: Cluster): Problem[] {
   const settings = recordedSettings(record);
-  const fixed = valuesOf(cluster, "never")
+  const fixed = fixedValues(cluster)
     .filter(({ key, now }) => (settings[key] ?? now) !== now)
     .map(({ key, path, now }) => ({
       path,

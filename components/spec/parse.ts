@@ -72,15 +72,28 @@ export interface ParseOptions {
    * Default: CAs are neither recorded nor compared.
    */
   readonly ownCas?: OwnCas;
+  /**
+   * Whether a running cluster may get another name. Only for a program that names its resources by the result's `name`, which stays the first one.
+   *
+   * Default: another name is a problem.
+   */
+  readonly renames?: boolean;
 }
 
 /** The checked, complete and frozen cluster of a config; throws a ConfigError with every problem at once. */
-export function parseCluster(input: unknown, { builtWith, ownCas }: ParseOptions = {}): ClusterSpec {
+export function parseCluster(
+  input: unknown,
+  { builtWith, ownCas, renames = false }: ParseOptions = {},
+): ClusterSpec {
   const record = builtWith && readRecord(builtWith);
   const { config, errors: ofSchema } = readConfig(clusterSchema, withRunningVersion(input, record));
   const ofRules = applyRules(CLUSTER_RULES, config, record !== undefined);
   const ofCas = ownCas ? caFingerprints(ownCas) : { fingerprints: {}, problems: [] };
-  const spec = ofSchema.length === 0 ? complete(config, ofCas.fingerprints, record) : undefined;
+  const first = renames ? record?.settings.name : undefined;
+  const spec =
+    ofSchema.length === 0
+      ? complete({ ...config, name: first ?? config.name }, ofCas.fingerprints, record, config.name)
+      : undefined;
   const ofChanges = spec && record ? changesSince(record, spec) : [];
   const errors = [
     ...ofSchema,
@@ -123,9 +136,9 @@ function complete(
   config: ClusterConfig,
   fingerprints: ClusterSpec["caFingerprints"],
   record: ClusterRecord | undefined,
+  newName: string,
 ): Omit<ClusterSpec, "warnings"> | undefined {
-  const name = record?.settings.name ?? config.name;
-  const { profile, architecture, endpoint, loadBalancer, ignorePreflightErrors, ssh } = config;
+  const { name, profile, architecture, endpoint, loadBalancer, ignorePreflightErrors, ssh } = config;
   const versions = versionsOfPatch(config.kubernetesVersion);
   if (versions === undefined) return undefined;
   const listed = config.hosts.flatMap((host) => hostSpecs(host, ssh));
@@ -133,7 +146,7 @@ function complete(
   const [etcd, masters, before] = [byRole("etcd"), byRole("master"), record?.hosts ?? []];
   return {
     name,
-    ...(config.name !== name && { newName: config.name }),
+    ...(newName !== name && { newName }),
     profile,
     topology: topologyOf(config),
     architecture,
@@ -150,7 +163,7 @@ function complete(
     controlPlane: controlPlaneSpec(config.controlPlane, profile),
     node: NODE_SETTINGS[profile],
     kubelet: kubeletSpec(config.kubelet, record),
-    ...servicesSpec({ ...config, name }),
+    ...servicesSpec(config),
     caFingerprints: fingerprints,
     ...(ssh.privateKey !== undefined && { sshPrivateKeySecret: ssh.privateKey }),
     ignorePreflightErrors,

@@ -27,7 +27,9 @@ import { checkVersionForm, DEFAULT_KUBERNETES_VERSION } from "./versions";
 /** The config object `ha-kubernetes:cluster`, in the operator's words; the description of each key is its documentation. */
 export const clusterSchema = z
   .strictObject({
-    name: text(checkLabel).meta(about("Name of the cluster, in kubeconfigs and backups.")),
+    name: text(checkLabel).meta(
+      about("Name of the cluster, in kubeconfigs and backups. Backups keep the first one."),
+    ),
     profile: z
       .enum(PROFILE_NAMES)
       .meta(about("Size of the cluster, which sets ranges and defaults (see below).")),

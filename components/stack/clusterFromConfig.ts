@@ -59,7 +59,7 @@ export async function clusterFromConfig(
   };
   const pending = new PendingValues();
   const input = (await pending.resolve(written, access)) ?? config.cluster();
-  const spec = checked(input, { builtWith: before, ownCas }, pending);
+  const spec = checked(input, { builtWith: before, ownCas, renames: true }, pending);
   const adopted = config.adoptedKeys(readRecord(before ?? {}).adopted);
   const privateKey = config.privateKey(spec);
   if (access) await requireReleasedVip(spec, access.hosts, privateKey);

@@ -64,8 +64,10 @@ async function keysOfMaster(stack: StackSelection): Promise<ClusterKeys> {
   for (const host of cluster.hosts.masters) {
     const remote = new Remote(host, sshKey);
     try {
+      requireFirstName(cluster.name, await remote.run(`cat ${FOLDER}/ha/init.yaml || true`));
       return await keysOf(async (file) => `${await remote.run(`cat ${FOLDER}/${file}`)}\n`);
     } catch (error) {
+      if (error instanceof OtherNameError) throw error;
       reasons.push(messageOf(error));
     } finally {
       remote.close();
@@ -74,6 +76,17 @@ async function keysOfMaster(stack: StackSelection): Promise<ClusterKeys> {
   throw new Error(
     `the cluster's keys can't be read from any control plane node:\n${reasons.join("\n")}\nNext: take them from the backup, see docs/operations/interrupted-up.md`,
   );
+}
+
+class OtherNameError extends Error {}
+
+/** @throws if kubeadm's configuration has another name: the nodes would refuse the config's, after Pulumi has named resources by it */
+export function requireFirstName(name: string, kubeadmConfig: string): void {
+  const [, first = name] = /^clusterName: "?([^"\s]+)/m.exec(kubeadmConfig) ?? [];
+  if (first !== name)
+    throw new OtherNameError(
+      `the cluster was built as ${first}, and the config says ${name}. Next: write name: ${first}, then ha adopt and pulumi up; rename it after that`,
+    );
 }
 
 /** Reads the keys from a master's files. @param read returns a file's text, by its path below /etc/kubernetes */

@@ -48,7 +48,7 @@ async function check(stack: StackSelection, progress: Progress): Promise<number>
     throw new Error(
       "the stack's config has no key ha-kubernetes:cluster. Next: ha init; if the program computes the cluster, pulumi up runs the same checks first",
     );
-  const cluster = parseCluster(JSON.parse(written), { builtWith });
+  const cluster = parseCluster(JSON.parse(written), { builtWith, renames: true });
   const hosts = newHosts(cluster, access?.hosts ?? []);
   const reports = await progress.stage("check the hosts", () =>
     checkHosts(cluster, hosts, { key: sshKeyOf(config, cluster) }),

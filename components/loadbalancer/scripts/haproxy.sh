@@ -7,6 +7,7 @@ set -euo pipefail
 lb_haproxy() {
   local was_live=""
   ! "$LB_LIVE" 2>/dev/null || was_live=yes
+  lb_name_is_served
   embedded live.sh | put_file "$LB_LIVE" 0755
   param[stats_hash]=$(lb_stats_hash)
   filled haproxy.cfg | checked_file "$LB_CONFIG" 0600 lb_check_haproxy
@@ -21,6 +22,21 @@ lb_haproxy() {
   # An error here stops the change before the other load balancer, which still works.
   [ -z "$was_live" ] || retry 30 0.3 "$LB_LIVE" || die "with the new config HAProxy sees no live API server: $(why_not haproxy)" \
     "a control plane node's address or the CA is wrong, or the API went down meanwhile" "on the host: journalctl -u haproxy -n 50"
+}
+
+# lb_name_is_served: ends with an error if the config has a new DNS name that an API server's certificate lacks. The preview can't know that
+# without a record, or after an `up` that failed.
+lb_name_is_served() {
+  local was name address code
+  was=$(sed -n 's/.* verifyhost \([^ ]*\).*/\1/p' "$LB_CONFIG" 2>/dev/null) || true
+  [ "${was:-$LB_DNS_NAME}" != "$LB_DNS_NAME" ] || return 0
+  embedded haproxy.cfg | sed -n 's/^  server //p' | while read -r name address; do
+    code=0
+    curl -sS -o /dev/null --max-time 5 --cacert "$LB_RUN/ca.crt" --connect-to "::$address" "https://$LB_DNS_NAME/readyz" || code=$?
+    # 60: the certificate is refused. A server that is down gets the name in its turn.
+    [ "$code" -ne 60 ] || die "the certificate of $name's API server is not valid for $LB_DNS_NAME; HAProxy keeps its config" \
+      "endpoint.dnsName has changed" "write $was there, add $LB_DNS_NAME to controlPlane.extraSans and run pulumi up; then change it"
+  done
 }
 
 # lb_check_haproxy FILE: lets HAProxy check a new config, with the new CA.

@@ -131,6 +131,7 @@ describe("a master that holds etcd", () => {
         "controlplane/scripts/api.sh",
         "controlplane/scripts/labels-service.sh",
         "controlplane/scripts/renew-certificates.sh",
+        "controlplane/scripts/stacked.sh",
         "controlplane/scripts/kubeadm.sh",
         "controlplane/scripts/master.sh",
       ],

@@ -1,6 +1,9 @@
 import { strict as assert } from "node:assert";
 import { encryptionConfig } from "../../../components/controlplane/apiFiles";
-import { keysOf } from "../../../ha/adopt/adopt";
+import { keysOf, requireFirstName } from "../../../ha/adopt/adopt";
+import { initConfig } from "../../../components/controlplane/kubeadm";
+import { parseCluster } from "../../../components/spec/parse";
+import { goodConfig } from "../spec/configs";
 
 describe("keysOf", () => {
   it("reads all keys from a master's files", async () => {
@@ -16,5 +19,13 @@ describe("keysOf", () => {
       encryptionKeys: keysOfSecrets,
       clusterId: "text of ha/cluster-id",
     });
+  });
+});
+
+describe("the name of an adopted cluster", () => {
+  it("must be the one that it was built with", () => {
+    const onHost = initConfig(parseCluster(goodConfig()));
+    requireFirstName("test", onHost);
+    assert.throws(() => requireFirstName("renamed", onHost), /write name: test/);
   });
 });

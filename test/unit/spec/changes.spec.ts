@@ -24,6 +24,7 @@ const CURE = "fix: take the change back, or build a new cluster beside this one"
 
 /** A change of a living cluster that must be refused, and how that begins. */
 const REFUSED: [title: string, config: () => unknown, expected: string][] = [
+  ["its name", () => goodConfig({ name: "other" }), "name: other was test"],
   [
     "the VIP",
     () => goodConfig({ endpoint: { address: "192.168.10.99", dnsName: "k8s-api.example.com" } }),
@@ -46,7 +47,10 @@ describe("a config of a living cluster", () => {
 
   it("gives a new name to the kubeconfig, while resources, backups and the record keep the first", () => {
     const before = of(goodConfig());
-    const { newName, ...renamed } = parseCluster(goodConfig({ name: "other" }), { builtWith: before });
+    const { newName, ...renamed } = parseCluster(goodConfig({ name: "other" }), {
+      builtWith: before,
+      renames: true,
+    });
     equal(newName, "other");
     deepEqual(renamed, parseCluster(goodConfig(), { builtWith: before }));
     deepEqual(builtWith({ ...renamed, newName }, before), before);
