@@ -1,10 +1,7 @@
 import { PRE_STOP_SECONDS } from "../objects/pods";
 import { JOINER } from "../pki/pki";
 import { toYaml } from "../spec/yaml";
-import { OWN_NAMESPACE } from "../spec/wellKnown";
-
-/** Start of the annotation by which the package's namespace names a removed node; the node's name follows. */
-export const REMOVED_ANNOTATION = "removed.ha-kubernetes.io/";
+import { OWN_NAMESPACE, REMOVED_ANNOTATION } from "../spec/wellKnown";
 
 const REMOVED_POLICY = "removed-hosts.ha-kubernetes.io";
 

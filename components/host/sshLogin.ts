@@ -77,6 +77,8 @@ function handshake(
           ),
         );
     };
+    // Otherwise the small packets of each command wait 40 ms for an acknowledgement.
+    client.once("connect", () => client.setNoDelay(true));
     client.once("handshake", () => (proven = true));
     client.once("ready", () => resolve(client));
     // Not `once`: a later error without a listener would end the process. The commands fail by themselves, as their channels close.

@@ -66,6 +66,11 @@ export async function checkWorks(remote: Remote, hosts: Hosts): Promise<void> {
   }
 }
 
+/** @throws unless a node is Ready, and its pod network and control plane work */
+export async function checkNode(remote: Remote): Promise<void> {
+  await runPhase(remote, "ready", { probe: "yes" });
+}
+
 /** Those of the hosts that do a duty now. */
 export async function thoseThatDo(duty: Duty, remotes: readonly Remote[]): Promise<Remote[]> {
   const problems = await Promise.all(remotes.map((remote) => problemOf(remote, duty)));
@@ -87,7 +92,7 @@ async function problemOf(remote: Remote, duty: Duty): Promise<string | undefined
       remote.run(
         `curl -fsS -m 5 --cacert /etc/kubernetes/pki/ca.crt https://${address}:${API_SERVER_PORT}/readyz`,
       ),
-    node: () => runPhase(remote, "ready"),
+    node: () => checkNode(remote),
     vip: () => runPhase(remote, "ready", {}, { role: "loadbalancer" }),
   };
   try {

@@ -4,7 +4,7 @@ import type { Remote } from "../host/remote";
 import { retry } from "../host/retry";
 import { timeoutOf } from "../spec/timeoutFactor";
 import { moveLead } from "./etcdMember";
-import { checkWorks, gate, thoseThatDo, type Duty } from "./gate";
+import { checkNode, checkWorks, gate, thoseThatDo, type Duty } from "./gate";
 import { namesOf, type Hosts } from "./hosts";
 import type { Lock } from "./lock";
 import type { Reporter } from "./reporter";
@@ -42,7 +42,7 @@ export async function takeTurn(run: Run, { remotes, duties, follows = [], drain,
   const passGate = async (): Promise<void> => {
     await run.lock.renew();
     const seconds = timeoutOf(hosts.access, run.gateSeconds ?? 0);
-    await hosts.each((node) => retry(seconds, () => runPhase(node, "ready")), follows);
+    await hosts.each((node) => retry(seconds, () => checkNode(node)), follows);
     for (const remote of remotes) await gate(remote, duties, hosts, seconds);
   };
   // If that fails too, the first error says more.

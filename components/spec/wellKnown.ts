@@ -66,3 +66,6 @@ export const HAPROXY_SOCKET = "/run/ha-kubernetes/haproxy.sock";
 
 /** The backup's program on the hosts of etcd's members; install-backup.sh has the same path. */
 export const BACKUP_PROGRAM = "/usr/local/sbin/ha-kubernetes-etcd-backup";
+
+/** Start of the annotation by which the package's namespace names a removed node; the node's name follows. */
+export const REMOVED_ANNOTATION = "removed.ha-kubernetes.io/";

@@ -2,9 +2,10 @@ import type { Command } from "commander";
 import { findingsTable, parseFindings, verdictOf, type Finding } from "../../components/checks/findings";
 import { standaloneChecks } from "../../components/checks/scripts";
 import { shellQuote } from "../../components/host/quote";
+import { answersBySsh, type Remote } from "../../components/host/remote";
 import { findCauses, withNames, type Cause } from "./causes";
 import { messageOf } from "../shared/errors";
-import { askHost, type HostFacts } from "./hostFacts";
+import { askHost } from "./hostFacts";
 import { withHosts, type Hosts } from "../shared/hosts";
 import { judgeHosts } from "./judgeHosts";
 import type { Progress } from "../shared/progress";
@@ -42,26 +43,22 @@ Examples:
 
 async function check(hosts: Hosts, progress: Progress): Promise<Cause[]> {
   const { access } = hosts;
-  const facts = await progress.stage(`check ${access.hosts.length} hosts`, () =>
-    hosts.each((remote) => askHost(remote, access.endpoint.address)),
+  const [facts, cluster] = await progress.stage(`check ${access.hosts.length} hosts and the cluster`, () =>
+    Promise.all([hosts.each((remote) => askHost(remote, access.endpoint.address)), checkFromMaster(hosts)]),
   );
   const [first] = facts;
   if (first && facts.every(({ error }) => error !== undefined)) {
     throw new Error(`no host answers, so the cluster's state is unknown; the first: ${first.error}`);
   }
-  const cluster = await progress.stage("check the cluster from a control plane node", () =>
-    checkFromMaster(hosts, facts),
-  );
   return findCauses([...judgeHosts(access, facts), ...cluster], access.hosts);
 }
 
 /** Runs the checks that `pulumi up` ends with on the first master that answers, in their fast form, which creates no pods. */
-async function checkFromMaster({ access, masters }: Hosts, facts: readonly HostFacts[]): Promise<Finding[]> {
-  const answers = (name: string) =>
-    facts.some(({ host, error }) => host.name === name && error === undefined);
-  const master = masters.find(({ host }) => answers(host.name));
+async function checkFromMaster({ access, masters }: Hosts): Promise<Finding[]> {
+  const master = await firstAnswering(masters);
   if (!master) return [notChecked("no control plane node answers by ssh", "see the finding hosts")];
-  const parameters = Object.entries({ ...access.checks, workloads: "yes" }).map(
+  // judgeHosts checks the certificates of all hosts.
+  const parameters = Object.entries({ ...access.checks, workloads: "yes", certificates: "no" }).map(
     ([key, value]) => `${key}=${value}`,
   );
   const words = ["--fast", "/etc/kubernetes/admin.conf", ...parameters].map(shellQuote).join(" ");
@@ -71,13 +68,19 @@ async function checkFromMaster({ access, masters }: Hosts, facts: readonly HostF
       `file=$(mktemp) && trap 'rm -f "$file"' EXIT && cat >"$file" && { bash "$file" ${words} || [ "$?" -eq 1 ]; }`,
       { input: standaloneChecks() },
     );
-    // judgeHosts checks the certificates of all hosts; this finding covers one master only.
-    return parseFindings(output)
-      .filter(({ check }) => check !== "certificates")
-      .map((finding) => ({ ...finding, seen: withNames(finding.seen, access.hosts) }));
+    return parseFindings(output).map((finding) => ({
+      ...finding,
+      seen: withNames(finding.seen, access.hosts),
+    }));
   } catch (error) {
     return [notChecked(messageOf(error), "run ha health again")];
   }
+}
+
+async function firstAnswering(remotes: readonly Remote[]): Promise<Remote | undefined> {
+  const answers = remotes.map((remote) => answersBySsh(remote).catch(() => false));
+  for (const [i, answer] of answers.entries()) if (await answer) return remotes[i];
+  return undefined;
 }
 
 function notChecked(reason: string, next: string): Finding {

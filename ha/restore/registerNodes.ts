@@ -1,4 +1,4 @@
-import { REMOVED_ANNOTATION } from "../../components/controlplane/bootstrap";
+import { REMOVED_ANNOTATION } from "../../components/spec/wellKnown";
 import { runPhase } from "../../components/host/phases";
 import type { Hosts } from "../shared/hosts";
 import type { Progress } from "../shared/progress";

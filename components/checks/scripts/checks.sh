@@ -31,6 +31,7 @@ set -euo pipefail
 #   registries=yes images come from registries, so a pull that failed for a passing reason gets the whole deadline
 #   fast=yes       only reads, creates no pods and repeats no check
 #   workloads=yes  also checks the users' workloads: pods and claims of all namespaces, budgets, events, usage, alerts
+#   certificates=no  leaves out the check of certificates
 #   services=HASH  not read; another value makes `up` run the checks again
 #   host_keys=HASH the same
 #   kubeconfig=F   default /etc/kubernetes/admin.conf
@@ -77,6 +78,7 @@ all_checks() {
   elif [ "${param[workloads]:-no}" = yes ]; then
     groups+=" workloads"
   fi
+  [ "${param[certificates]:-yes}" = yes ] || groups=${groups/ certificates/}
   for group in $groups; do
     settle "$group" "$work/$group" 2>>"$work/stderr" &
     jobs+=("$!")

@@ -54,6 +54,7 @@ choose_server() {
 #   node||NAME|READY|VERSION|cordoned|master|REASON       REASON: why the node is not Ready
 #   pod|NAMESPACE|NAME|READY|PHASE|NODE|WAITING|CREATED   WAITING: reason and image of each container that waits
 #   pull|||WORDS   before its pod: why an image can't be pulled
+#   ends|||TIME    before a deleted pod: the end of its grace period
 #   set|NAMESPACE|KIND/NAME|WANTED|READY|UPDATED|changed  numbers of pods; `changed`: its controller has not observed the newest generation yet
 #   lease|NAMESPACE|NAME|HOLDER|RENEWED|SECONDS
 #
@@ -138,7 +139,7 @@ look_at_versions() {
 # look_at_system_pods: whether the pods of the cluster's own namespaces run, and none is missing.
 look_at_system_pods() {
   local kind namespace name fields ready phase node waiting created wanted updated changed role part first="" count=0 bad=() masters=()
-  local separate pull="" words workers=0 unplaced=() too_large=()
+  local separate pull="" ends=0 leaves words workers=0 unplaced=() too_large=()
   declare -A pods=() lost=()
   while IFS='|' read -r kind namespace name fields; do
     case $kind in
@@ -149,16 +150,18 @@ look_at_system_pods() {
       [ "$ready" = True ] || lost[$name]=1
       ;;
     pull) pull=$fields ;;
+    ends) ends=$(date -d "$fields" +%s) ;;
     pod)
       IFS='|' read -r ready phase node waiting created separate <<<"$fields"
       # The registry's answer is at the end of the kubelet's message.
-      words=$pull pull=""
+      words=$pull pull="" leaves=$((ends > asked)) ends=0
       [ "${#words}" -le 240 ] || words="${words%%:*}: ...${words: -200}"
       pods[$name]=1 count=$((count + 1))
       # The node has a finding of its own already.
       [ -z "${lost[${node:-none}]:-}" ] || continue
       if [ "$phase" = Succeeded ] || { [ "$phase" = Running ] && [ "$ready" = True ]; }; then continue; fi
-      if is_new "$created"; then
+      # Its set tells whether a pod that leaves has a successor.
+      if ((leaves)) || is_new "$created"; then
         count=$((count - 1))
       elif [ -n "$separate" ] && [ -z "$node" ]; then
         unplaced+=("$name is $phase")

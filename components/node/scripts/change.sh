@@ -102,7 +102,7 @@ node_works() {
   [ ! -e "$BEFORE/node/was-ready" ] || ready=True
   since=$(node_started)
   exits=$(systemctl show --value -p NRestarts kubelet)
-  until node_reports "$ready" "$since" && { [ "$ready" = False ] || [ -z "$(node_late_pods)" ]; }; do
+  until node_reports "$ready" "$since" && { [ "$ready" = False ] || [ -z "$(node_late_programs)" ]; }; do
     if [ "$(systemctl show --value -p NRestarts kubelet)" -ge $((exits + 3)) ]; then
       failure="$KUBELET_FAILS: $(kubelet_last_words)"
       return 1

@@ -187,6 +187,12 @@ describe("checks.sh", () => {
       assert.equal(withLine(pod("x", "False", "Pending", "", created(5))), "ok 6 pods run and are ready");
       assert.equal(withLine(pod("x", "False", "Pending", "", created(90))), "fail x is Pending");
     });
+    it("may be on their way out, until their grace period is over", () => {
+      const ending = (seconds: number) =>
+        withLine(`ends|||${new Date(Date.now() + seconds * 1000).toISOString()}\n${pod("x", "False")}`);
+      assert.equal(ending(120), "ok 6 pods run and are ready");
+      assert.equal(ending(-5), "fail x is Running but not ready");
+    });
     it("name an image that can't be pulled", () => {
       const waits = "ImagePullBackOff docker.io/prom/node-exporter:0.0.0 ";
       assert.equal(

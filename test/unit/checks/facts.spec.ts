@@ -22,6 +22,13 @@ describe("the template of the checks, with a real API server", () => {
     );
   });
 
+  it("tells until when a deleted pod may run", () => {
+    api.addPod("leaves", "w1");
+    api.asAdmin(["delete", "pod", "leaves", "--wait=false"]);
+    const facts = api.asAdmin(["get", "pods", "-o", `go-template=${CHECK_VARIABLES.CHECK_FACTS}`]);
+    assert.match(facts, /^ends\|\|\|\d{4}-\S+Z\npod\|default\|leaves\|/m);
+  });
+
   it("has the reason of a failed pull on one line, also for an init container", () => {
     api.addPod("pulls", "w1", {}, { initContainers: [{ name: "init", image: "a/b:0" }] });
     const waiting = { reason: "ImagePullBackOff", message: "502\nBad | Gateway" };

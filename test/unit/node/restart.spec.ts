@@ -90,6 +90,27 @@ describe("the turn of a running node", () => {
     assert.equal((await change("True")).status, 0);
   });
 
+  describe("with pods that the API does not show as ready", () => {
+    const late = (pod: string, down = ""): string => `
+      node_host_pods() { ! grep -q new ${CONFIG} || echo "${pod} False"; }
+      first_not_working() { ! grep -q new ${CONFIG} || echo "${down}"; }`;
+
+    it("ends as soon as the control plane answers by itself", async () => {
+      const { status, stderr } = await change("True", late("kube-apiserver-h1"));
+      assert.equal(status, 0, stderr);
+    });
+
+    it("goes back if a program of the control plane does not", async () => {
+      const { stderr } = await change("True", late("kube-scheduler-h1", "kube-scheduler"));
+      assert.match(stderr, /pods not ready: kube-scheduler[^]*works again/);
+    });
+
+    it("goes back if it is the pod network's", async () => {
+      const { stderr } = await change("True", late("kube-router-x"));
+      assert.match(stderr, /pods not ready: kube-router-x[^]*works again/);
+    });
+  });
+
   const pulls = (): string[] => host.calls("ctr").filter((call) => call.includes("images pull"));
 
   it("pulls only the missing images first, and again after a broken connection", async () => {

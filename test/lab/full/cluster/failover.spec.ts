@@ -5,19 +5,29 @@ import { kubectl } from "../../support/kubectl";
 import { lab, runOn, progress } from "../../support/lab";
 import { eventually, sleep } from "../../support/timeouts";
 import { ApiProbe, textOf } from "../../../../lab/probes/apiProbe";
+import { ApiWriter } from "../../../../lab/probes/apiWriter";
 import { vipOwners } from "../../support/vip";
 import { etcdctl } from "../../support/etcd";
 
-/** Causes a fault while a client sends requests to the API; returns the longest time without an answer, in seconds. */
+/** Causes a fault while clients read and write; returns the longest time without an answer of `/readyz`, in seconds. No write may be lost. */
 async function gapDuring(title: string, fault: () => Promise<unknown>, seconds = 6): Promise<number> {
+  const writer = await ApiWriter.start(lab, "default");
   const probe = await ApiProbe.start(lab);
-  await sleep(1500);
-  await fault();
-  await sleep(seconds * 1000);
-  const answers = await probe.stop();
-  assert(answers.answers > 10, "the client got no answers at all");
-  progress.say(`${title}: ${textOf(answers)}`);
-  return answers.gap;
+  try {
+    await sleep(1500);
+    await fault();
+    await sleep(seconds * 1000);
+    await writer.more();
+    const answers = await probe.stop();
+    writer.stop();
+    assert(answers.answers > 10, "the client got no answers at all");
+    progress.say(`${title}: ${textOf(answers)}; writes: ${textOf(writer.answers())}`);
+    assert.deepEqual(await writer.lost(), []);
+    return answers.gap;
+  } finally {
+    probe.kill();
+    writer.stop();
+  }
 }
 
 describe("failover", () => {
