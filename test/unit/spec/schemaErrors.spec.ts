@@ -21,7 +21,7 @@ const CASES: Case[] = [
     () => ({}),
     [
       "name: is missing",
-      "fix: add it: Name of the cluster, in kubeconfigs and backups.",
+      "fix: add it: Name of the cluster, in kubeconfigs and backups. Backups keep the first one.",
       "profile: is missing",
       "fix: add it: Size of the cluster, which sets ranges and defaults (see below).",
       "endpoint.address: is missing",
