@@ -29,11 +29,11 @@ interface Setting {
   readonly recorded?: readonly [key: SettingKey, value: (cluster: Cluster) => string | undefined];
 }
 
-const API_SERVERS = "the API servers restart one after the other";
+const API_SERVERS = "the API servers restart in turn";
 const KUBELETS = "the kubelets restart in turn";
 const DRAINED = `${KUBELETS}, each after a drain`;
 const CONTAINERD = "containerd restarts in turn; pods keep running";
-const OBJECTS = "`up` changes the objects in the cluster";
+const OBJECTS = "its objects change";
 
 const FLAGS = ["apiServerArgs", "controllerManagerArgs", "schedulerArgs"] as const;
 const RESERVATIONS = ["systemReserved", "kubeReserved"] as const;
@@ -83,7 +83,7 @@ export const SETTINGS: readonly Setting[] = [
     "loadBalancer.mode",
     (c) => c.loadBalancer.mode,
   ]),
-  setting("loadBalancer", "by up", "the load balancers take it one after the other"),
+  setting("loadBalancer", "by up", "the load balancers take it in turn"),
   setting("network.cni", "never", "all pods would have to change networks at once", [
     "network.cni",
     (c) => c.network.cni,
@@ -124,7 +124,7 @@ export const SETTINGS: readonly Setting[] = [
     (c) => sumOf(c.controlPlane.auditRules),
   ]),
   ...FLAGS.map((key) =>
-    setting(`controlPlane.${key}`, "by up", "the program restarts on one node after the other", [
+    setting(`controlPlane.${key}`, "by up", "its pods restart in turn", [
       `controlPlane.${key}`,
       (c) => settingsLine(c.controlPlane[key]),
     ]),
@@ -160,7 +160,7 @@ export const SETTINGS: readonly Setting[] = [
     "by up",
     "between compact, small and medium; to or from large never, as the nodes have parts of the pod network of another size",
   ),
-  setting("etcd.quotaGiB", "by up", "the members restart one after the other", [
+  setting("etcd.quotaGiB", "by up", "the members restart in turn", [
     "etcd.quotaGiB",
     (c) => String(c.etcd.quotaBytes / GIB),
   ]),
