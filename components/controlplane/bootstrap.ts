@@ -196,13 +196,15 @@ WantedBy=multi-user.target
 `;
 }
 
+/** Seconds for which CoreDNS itself goes on answering after it was told to end: `lameduck` in kubeadm's Corefile. */
+const LAMEDUCK_SECONDS = 5;
+
 /**
  * Changes of kubeadm's Deployment of CoreDNS.
  *
  * - Its two pods never share a node. kubeadm only prefers that, and schedules both on the first node that is Ready: the loss of that node would
  *   stop the cluster's DNS for two minutes.
- * - A pod that ends answers for some more seconds, besides the 5 s that CoreDNS itself waits (`lameduck`): nodes that learn late of its end
- *   would lose lookups.
+ * - A pod that ends answers as long as those of the add-ons do: nodes that learn late of its end would lose lookups.
  *
  * @see https://kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-constraints/
  */
@@ -210,7 +212,12 @@ export const COREDNS_PATCH = toYaml({
   spec: {
     template: {
       spec: {
-        containers: [{ name: "coredns", lifecycle: { preStop: { sleep: { seconds: PRE_STOP_SECONDS } } } }],
+        containers: [
+          {
+            name: "coredns",
+            lifecycle: { preStop: { sleep: { seconds: PRE_STOP_SECONDS - LAMEDUCK_SECONDS } } },
+          },
+        ],
         topologySpreadConstraints: [
           {
             maxSkew: 1,

@@ -85,9 +85,17 @@ master_update() {
   local seconds=60
   tell running yes
   certificate_lasts "$PKI/apiserver.crt" || : | put_file "$RENEWAL" 0644
+  # An upgrade writes the objects at its end (publish.sh), so that CoreDNS restarts only once.
+  ! upgrade_is_staged || return 0
   # The turn may be what repairs this API server.
   if [ -e "$RENEWAL" ] || trial_unfinished control-plane; then seconds=0; fi
   ! retry "$seconds" 1 master_answers || step "cluster objects" cluster_objects
+}
+
+upgrade_is_staged() {
+  local running
+  running=$(image_version "$API_MANIFEST")
+  [ -n "$running" ] && [ "$running" != "$KUBERNETES_VERSION" ]
 }
 
 # own_namespace: gives a cluster of format 1 the package's namespace, with its objects, which joins need.

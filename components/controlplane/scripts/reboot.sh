@@ -7,7 +7,8 @@ set -euo pipefail
 # Moves the pods of nodes to other nodes, and lets no new ones start there. Parameters: `node`, names separated by commas; for errors `purpose`,
 # as "rebooted", and the `command` to run again; `seconds` for all pods to end.
 phase_drain() {
-  local node jobs=()
+  local node renewed jobs=()
+  renewed=$(controllers_renewed) || true
   for node in ${param[node]//,/ }; do
     is_node "$node" || die "the cluster has no node $node" "the host has not joined yet, or was removed" "pulumi up"
   done
@@ -15,9 +16,9 @@ phase_drain() {
   # The error has to arrive, or not, without keeping the nodes cordoned.
   trap : PIPE
   at_end+=(uncordon_after_failure)
-  # Without a leader nobody takes an evicted pod out of its Services. A restart of the control plane leaves them without one for 15 s.
-  step "controllers" controllers_lead || true
   for node in ${param[node]//,/ }; do cordon "$node"; done
+  # Without a leader nobody takes an evicted pod out of its Services. A restart of the control plane leaves them without one for 15 s.
+  [ -z "$renewed" ] || step "controllers" retry 30 0.5 controllers_renewed_since "$renewed" || true
   for node in ${param[node]//,/ }; do
     # It fails if the node's kubelet does not answer. A reboot then ends the pods, and may repair the kubelet.
     { drain_node "$node" "${param[purpose]:-rebooted}" "${param[command]:-ha reboot $node}" || true; } &
@@ -26,12 +27,7 @@ phase_drain() {
   await_jobs "${jobs[@]}"
 }
 
-# controllers_lead: waits until the leader of the controller-managers has renewed its Lease.
-controllers_lead() {
-  local before
-  before=$(controllers_renewed) && retry 30 0.5 controllers_renewed_since "$before"
-}
-
+# controllers_renewed: prints when the leader of the controller-managers last renewed its Lease.
 controllers_renewed() {
   api_kubectl -n kube-system get lease kube-controller-manager -o 'jsonpath={.spec.renewTime}'
 }

@@ -96,7 +96,7 @@ drain_refused() {
     "too few replicas are ready elsewhere, or a pod takes long to end" "kubectl get pdb,pods -A -o wide; when these pods may go: $3 again"
 }
 
-# api_drain NODE: one attempt, long enough for the 20 s in which a pod of CoreDNS ends.
+# api_drain NODE: one attempt, long enough for the 15 s in which the package's own pods end.
 api_drain() {
   kubectl --kubeconfig /etc/kubernetes/admin.conf drain "$1" --ignore-daemonsets --delete-emptydir-data --timeout "$((drain_seconds < 25 ? drain_seconds : 25))s"
 }
