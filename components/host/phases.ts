@@ -18,6 +18,7 @@ export const PHASES = {
     "api_restart",
     "bootstrap",
     "change_control_plane",
+    "change_whole_node",
     "dns",
     "publish",
     "renew",

@@ -35,7 +35,7 @@ export function batchesOf<T>([first, ...rest]: readonly T[], size: number): T[][
 /** The hosts on which a part has to change: first those on which it is unfinished or down, last etcd's leader. */
 export async function inOrder({ hosts, surveys }: Change, part: Part): Promise<Survey[]> {
   const rank = async (one: Survey): Promise<[Survey, number]> => {
-    const duty = ({ etcd: "etcd", "control-plane": "api", node: undefined } as const)[part];
+    const duty = part === "etcd" ? "etcd" : hosts.masters.includes(one.remote) ? "api" : undefined;
     if (one.unfinished.includes(part) || (duty && (await thoseThatDo(duty, [one.remote])).length === 0))
       return [one, 0];
     return [one, hosts.members.includes(one.remote) && (await leads(one.remote)) ? 2 : 1];
@@ -95,4 +95,23 @@ export function replacesStaticPods({ cluster }: Change, { versions, unfinished }
 
 export function goesBack({ cluster }: Change, { versions }: Survey): boolean {
   return minorsBetween(versions.kubelet ?? "", cluster.versions.kubernetes) < 0;
+}
+
+/**
+ * The control plane nodes whose control plane changes in the turn of their kubelet, which would restart it a second time. No kubelet meets an
+ * older API server that way, as long as each uses its own. That turn needs the API, for its drain.
+ *
+ * @see https://github.com/kubernetes/enhancements/issues/4471
+ */
+export function wholeNodes(change: Change, facts: Facts): Survey[] {
+  const masters = change.surveys.filter(({ remote }) => change.hosts.masters.includes(remote));
+  if (!facts.nodes || !masters.every(({ usesOwnApi }) => usesOwnApi)) return [];
+  return masters.filter(
+    (one) =>
+      one.parts.includes("control-plane") &&
+      !one.unfinished.includes("control-plane") &&
+      one.parts.includes("node") &&
+      replacesStaticPods(change, one) &&
+      !goesBack(change, one),
+  );
 }

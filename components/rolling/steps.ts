@@ -13,6 +13,7 @@ import {
   raised,
   replacesStaticPods,
   upgradeBegins,
+  wholeNodes,
   workersAtOnce,
   type Change,
 } from "./change";
@@ -30,10 +31,11 @@ export async function rollOut(change: Change): Promise<void> {
   await changeEtcd(change);
   // A kubelet must never be newer than an API server, so they go first when an upgrade is taken back.
   await changeNodes(change, before, (node) => goesBack(change, node));
-  await changeControlPlanes(change);
+  const whole = wholeNodes(change, before);
+  await changeControlPlanes(change, (node) => !whole.includes(node));
   const facts = await withNodes(change, before);
   if (facts !== before) await uncordonFinishedNodes(change, facts);
-  await changeNodes(change, facts, (node) => !goesBack(change, node));
+  await changeNodes(change, facts, (node) => !goesBack(change, node), whole);
   await publishAndUpgradeAddOns(change);
 }
 
@@ -106,15 +108,24 @@ async function changeEtcd(change: Change): Promise<void> {
 }
 
 /** One node at a time, and only the programs that change. */
-async function changeControlPlanes(change: Change): Promise<void> {
-  for (const { remote, programs } of await inOrder(change, "control-plane")) {
+async function changeControlPlanes(change: Change, chosen: (node: Survey) => boolean): Promise<void> {
+  for (const { remote, programs } of (await inOrder(change, "control-plane")).filter(chosen)) {
     const restart = (): Promise<void> => act(change, remote, "change_control_plane", programs.join(", "));
     await takeTurn(change, { remotes: [remote], duties: ["api"], act: restart });
   }
 }
 
-/** Container runtime and kubelet: of the control plane nodes one at a time, then of one worker, then of the others in batches. */
-async function changeNodes(change: Change, facts: Facts, chosen: (node: Survey) => boolean): Promise<void> {
+/**
+ * Container runtime and kubelet: of the control plane nodes one at a time, then of one worker, then of the others in batches.
+ *
+ * @param whole nodes whose control plane changes too
+ */
+async function changeNodes(
+  change: Change,
+  facts: Facts,
+  chosen: (node: Survey) => boolean,
+  whole: readonly Survey[] = [],
+): Promise<void> {
   const { cluster, hosts } = change;
   const drained = ({ remote }: Survey): boolean => nodeOf(remote, facts)?.cordoned === true;
   const nodes = (await inOrder(change, "node"))
@@ -146,7 +157,12 @@ async function changeNodes(change: Change, facts: Facts, chosen: (node: Survey) 
         .map(({ remote }) => remote)
         .filter((remote) => nodeOf(remote, facts)?.problems.length === 0),
       drain: { nodes: toDrain, purpose: "changed" },
-      act: (remote) => act(change, remote, "change_node", "kubelet and containerd"),
+      act: (remote) => {
+        const programs = whole.find((node) => node.remote === remote)?.programs;
+        return programs
+          ? act(change, remote, "change_whole_node", `${programs.join(", ")}, kubelet and containerd`)
+          : act(change, remote, "change_node", "kubelet and containerd");
+      },
     });
   }
 }
@@ -162,7 +178,7 @@ async function publishAndUpgradeAddOns({ hosts, surveys, progress }: Change): Pr
 async function act(
   { progress, warn }: Change,
   remote: Remote,
-  phase: "change_etcd" | "change_control_plane" | "change_node",
+  phase: "change_etcd" | "change_control_plane" | "change_node" | "change_whole_node",
   what: string,
 ): Promise<void> {
   const { name } = remote.host;

@@ -18,6 +18,8 @@ export interface Survey {
   readonly programs: readonly string[];
   /** Whether the kubelet gets settings by which fewer pods may fit. */
   readonly roomChanges: boolean;
+  /** Whether the kubelet of a control plane node uses only that node's API server, as kubeadm sets it up. */
+  readonly usesOwnApi: boolean;
   /** Versions that are installed. */
   readonly versions: Readonly<Partial<Record<"api" | "kubelet" | "containerd" | "etcd", string>>>;
 }
@@ -29,10 +31,8 @@ const BOOT_SECONDS = 30;
 export function survey(remotes: readonly Remote[], hosts: Hosts): Promise<Survey[]> {
   return hosts.each(async (remote) => {
     await awaitLogin(remote);
-    const { parts, unfinished, programs, room, api, kubelet, containerd, etcd } = await runPhase(
-      remote,
-      "survey",
-    );
+    const said = await runPhase(remote, "survey");
+    const { parts, unfinished, programs, room, api, kubelet, containerd, etcd } = said;
     const words = (text = ""): string[] => text.split(" ").filter(Boolean);
     return {
       remote,
@@ -40,6 +40,7 @@ export function survey(remotes: readonly Remote[], hosts: Hosts): Promise<Survey
       unfinished: words(unfinished) as Part[],
       programs: words(programs),
       roomChanges: room !== undefined,
+      usesOwnApi: said["own_api"] !== undefined,
       versions: { api, kubelet, containerd, etcd },
     };
   }, remotes);

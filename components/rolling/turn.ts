@@ -43,10 +43,7 @@ export async function takeTurn(run: Run, { remotes, duties, follows = [], drain,
     await run.lock.renew();
     const seconds = timeoutOf(hosts.access, run.gateSeconds ?? 0);
     await hosts.each((node) => retry(seconds, () => checkNode(node)), follows);
-    // The duty `node` needs one other control plane node, which that has just shown.
-    const shown = follows.some((node) => hosts.masters.includes(node));
-    const open = duties.filter((duty) => duty !== "node" || !shown);
-    for (const remote of remotes) await gate(remote, open, hosts, seconds);
+    for (const remote of remotes) await gate(remote, duties, hosts, seconds);
   };
   // If that fails too, the first error says more.
   const release = (these: readonly Remote[]): Promise<void> => uncordon(these, hosts).catch(() => undefined);

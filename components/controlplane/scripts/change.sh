@@ -46,6 +46,7 @@ control_plane_survey() {
   [ -z "$(programs_to_restart)" ] || parts+=(control-plane)
   tell programs "$(programs_to_restart)"
   tell api "$(image_version "$API_MANIFEST")"
+  ! grep -qxE " *server: https://${param[address]}:6443" /etc/kubernetes/kubelet.conf || tell own_api yes
   differs names || rm -f "$WANTED"/apiserver.{crt,key}
 }
 
@@ -71,27 +72,49 @@ programs_to_restart() {
 }
 
 phase_change_control_plane() {
-  local program again=""
+  local again=""
   read -ra restarting <<<"$(programs_to_restart)"
   [ "${#restarting[@]}" -gt 0 ] || return 0
   ! trial_unfinished control-plane || again=yes
-  step "pull" node_pull
-  if differs kube-apiserver.yaml || differs kube-controller-manager.yaml || differs kube-scheduler.yaml; then step "flags" flags_known; fi
-  [ ! -e "$RENEWAL" ] || step "certificates" phase_renew
+  control_plane_prepare
   trial_begin control-plane static_pods_restart
   install_binary kubeadm /usr/local/bin/kubeadm
   step "end" static_pods_end
+  control_plane_give "$again"
+  step "start" static_pods_start || static_pods_failed
+  control_plane_started
+}
+
+# Changes the control plane together with a kubelet that restarts it anyway (static_pods_yield). If either fails, both go back.
+phase_change_whole_node() {
+  control_plane_prepare
+  change_node control_plane_give
+  control_plane_started
+}
+
+# control_plane_prepare: does all that can be done while the control plane runs.
+control_plane_prepare() {
+  step "pull" node_pull
+  if differs kube-apiserver.yaml || differs kube-controller-manager.yaml || differs kube-scheduler.yaml; then step "flags" flags_known; fi
+  [ ! -e "$RENEWAL" ] || step "certificates" phase_renew
+}
+
+# control_plane_give AGAIN: puts the config's files into use. AGAIN: also those that an unfinished turn may have given.
+control_plane_give() {
+  local program
   api_files
   if differs names; then
     put_file "$PKI/apiserver.key" 0600 <"$WANTED/apiserver.key"
     put_file "$PKI/apiserver.crt" 0644 <"$WANTED/apiserver.crt"
     put_file "$GIVEN/names" 0600 <"$WANTED/names"
   fi
-  for program in "${restarting[@]}"; do
-    if [ -n "$again" ] || differs "$program.yaml"; then give "$program.yaml"; fi
+  for program in "${CONTROL_PLANE[@]}"; do
+    if [ -n "$1" ] || differs "$program.yaml"; then give "$program.yaml"; fi
   done
   api_take_etcd_servers
-  step "start" static_pods_start || static_pods_failed
+}
+
+control_plane_started() {
   api_started
   rm -f "$RENEWAL" "$NEXT_ENCRYPTION"
 }
@@ -144,12 +167,14 @@ static_pods_end() {
 
 # static_pods_start: starts the kubelet, and waits until all of the control plane works. Otherwise it fails, and sets `failure`.
 static_pods_start() {
-  local file program end=$((SECONDS + TRIAL_SECONDS))
+  local file program exits end=$((SECONDS + TRIAL_SECONDS))
   local -A known=() starts=()
   for file in /var/log/pods/kube-system_*/*/*.log; do known[$file]=yes; done
   restarted=$EPOCHSECONDS
   systemctl start kubelet || return 1
+  exits=$(kubelet_exits)
   while program=$(first_not_working) && [ -n "$program" ]; do
+    kubelet_stays_up "$exits" || return 1
     # Each start of a container has a log of its own. The fourth comes about half a minute after the first.
     for file in /var/log/pods/kube-system_"$program"-*/"$program"/*.log; do
       [ ! -e "$file" ] || [ -n "${known[$file]:-}" ] || known[$file]=yes starts[$program]=$((${starts[$program]:-0} + 1))

@@ -50,14 +50,21 @@ kubelet_room() {
 }
 
 phase_change_node() {
+  step "pull" node_pull
+  change_node :
+}
+
+# change_node MEANWHILE: MEANWHILE is a function that changes further files on the same trial, while the static pods are down. Its argument is
+# not empty if an earlier turn is unfinished.
+change_node() {
   local again=""
   ! trial_unfinished node || again=yes
-  step "pull" node_pull
   trial_begin node node_restart
   # Without a pod network no node is Ready. The run after a killed one needs to know whether the node was so before the first.
   [ -n "$again" ] || ! node_reports True "" || : >"$trial/was-ready"
   [ -n "$again" ] || ! container_starts || : >"$trial/started-containers"
   ! defined static_pods_yield || step "end control plane" static_pods_yield "$again"
+  "$1" "$again"
   if [ -n "$again" ] || differs config.yaml; then
     forget_start kubelet.service
     give config.yaml
@@ -74,9 +81,10 @@ node_restart() {
   { ! defined static_pods_end || static_pods_end; } && systemctl daemon-reload && systemctl restart containerd kubelet && all_works
 }
 
-# all_works: whether new containers start, which is tried while the kubelet starts; node_works; and the same for the static pods that were ended.
+# all_works: whether new containers start, which is tried while the kubelet starts; then the static pods that were ended, as the kubelet may
+# report to their API server; and node_works.
 all_works() {
-  { [ ! -e "$BEFORE/node/started-containers" ] || step "new container" container_starts; } && node_works && { ! defined static_pods_back || static_pods_back; }
+  { [ ! -e "$BEFORE/node/started-containers" ] || step "new container" container_starts; } && { ! defined static_pods_back || static_pods_back; } && node_works
 }
 
 # container_starts: true if the runtime starts a container; otherwise it sets `failure`. Running pods don't show that: they outlive a runc that
@@ -101,17 +109,22 @@ node_works() {
   local ready=False since exits end=$((SECONDS + TRIAL_SECONDS))
   [ ! -e "$BEFORE/node/was-ready" ] || ready=True
   since=$(node_started)
-  exits=$(systemctl show --value -p NRestarts kubelet)
+  exits=$(kubelet_exits)
   until node_reports "$ready" "$since" && { [ "$ready" = False ] || [ -z "$(node_late_programs)" ]; }; do
-    if [ "$(systemctl show --value -p NRestarts kubelet)" -ge $((exits + 3)) ]; then
-      failure="$KUBELET_FAILS: $(kubelet_last_words)"
-      return 1
-    elif [ "$SECONDS" -ge "$end" ]; then
+    kubelet_stays_up "$exits" || return 1
+    if [ "$SECONDS" -ge "$end" ]; then
       failure="the node does not work $TRIAL_SECONDS s after its restart: $(node_status '{.message}' | cut -c1-200)$(node_late_pods | sed 's/^./; pods not ready: &/')"
       return 1
     fi
     sleep 1
   done
+}
+
+# kubelet_stays_up EXITS: fails, and sets `failure`, if the kubelet has exited three times since kubelet_exits printed EXITS.
+kubelet_stays_up() {
+  [ "$(kubelet_exits)" -ge $(($1 + 3)) ] || return 0
+  failure="$KUBELET_FAILS: $(kubelet_last_words)"
+  return 1
 }
 
 # node_started: prints the time since which containerd and the kubelet both run, in the format of the API.

@@ -94,7 +94,7 @@ watch_kubelet() {
   while sleep 2 && kill -0 "$1" 2>/dev/null; do
     # Without its config the kubelet of a host that has booted since phase `stage` exits too.
     [ -e /var/lib/kubelet/config.yaml ] || continue
-    restarts=$(systemctl show --value -p NRestarts kubelet)
+    restarts=$(kubelet_exits)
     [ "$restarts" -le "${before:-$restarts}" ] || exits=$((exits + 1))
     before=$restarts
     [ "$exits" -ge 4 ] || continue
@@ -102,6 +102,11 @@ watch_kubelet() {
     kill "$1"
     return
   done
+}
+
+# kubelet_exits: prints how often systemd has restarted the kubelet.
+kubelet_exits() {
+  systemctl show --value -p NRestarts kubelet
 }
 
 # kubelet_last_words: prints the last error before the kubelet's last exit.

@@ -37,7 +37,7 @@ describe("the turn of a running node", () => {
   });
 
   /** Runs the turn; with the new config the node's condition Ready is as given. */
-  const change = (ready: "True" | "False", more = ""): Promise<ScriptResult> => {
+  const change = (ready: "True" | "False", more = "", shell: string[] = []): Promise<ScriptResult> => {
     host.fake(
       "kubectl",
       `[[ $* != *"get node"* ]] || { grep -q new ${CONFIG} && echo '${ready} 2026-12-21T05:57:40Z' || echo 'True 2026-12-21T05:57:40Z'; }`,
@@ -50,9 +50,12 @@ describe("the turn of a running node", () => {
         ${more}
         phase_change_node`,
       files: { images: [...IMAGES, "quay.io/other/image:1"].join("\n") },
-      shell: ["images", "kubeadm-run", "node", "render", "change", "ready"].map(
-        (file) => `node/scripts/${file}.sh`,
-      ),
+      shell: [
+        ...["images", "kubeadm-run", "node", "render", "change", "ready"].map(
+          (file) => `node/scripts/${file}.sh`,
+        ),
+        ...shell,
+      ],
     });
   };
   const files = (): string[] => [CONFIG, `${STATE}/given/config.yaml`, NOTE].map((path) => host.read(path));
@@ -108,6 +111,42 @@ describe("the turn of a running node", () => {
     it("goes back if it is the pod network's", async () => {
       const { stderr } = await change("True", late("kube-router-x"));
       assert.match(stderr, /pods not ready: kube-router-x[^]*works again/);
+    });
+  });
+
+  describe("together with its control plane", () => {
+    const MANIFEST = `${STATE}/given/kube-apiserver.yaml`;
+    const whole = (down: string): Promise<ScriptResult> => {
+      host.write(MANIFEST, "old\n");
+      return change(
+        "True",
+        `ETCD_ENDPOINTS=external KUBERNETES_VERSION=1.36.4
+        kubelet_version() { echo 1.35.8; }
+        control_plane_prepare() { :; }
+        control_plane_give() { echo new | put_file ${MANIFEST} 0600; }
+        control_plane_started() { :; }
+        end_static_pods() { :; }
+        last_words() { echo "its last words"; }
+        first_not_working() { ! grep -q new ${MANIFEST} || echo "${down}"; }
+        phase_change_node() { phase_change_whole_node; }`,
+        ["controlplane/scripts/change.sh"],
+      );
+    };
+
+    it("keeps the new files of both", async () => {
+      const { status, stderr } = await whole("");
+      assert.equal(status, 0, stderr);
+      assert.deepEqual([host.read(MANIFEST), host.read(CONFIG)], ["new\n", "new\n"]);
+    });
+
+    it("takes both back if the API server does not work, and gives its last words", async () => {
+      assert.match((await whole("kube-apiserver")).stderr, /kube-apiserver .*its last words[^]*works again/);
+      assert.deepEqual([host.read(MANIFEST), host.read(CONFIG)], ["old\n", "old\n"]);
+    });
+
+    it("names a kubelet that exits, not the API server that it fails to start", async () => {
+      host.write("/var/exits", "");
+      assert.match((await whole("kube-apiserver")).stderr, /^h1: the kubelet exits at each start/);
     });
   });
 

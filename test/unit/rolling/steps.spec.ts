@@ -36,6 +36,7 @@ function setUp(config: object = {}) {
         unfinished: [],
         programs: [],
         roomChanges: false,
+        usesOwnApi: remote.host.role === "master",
         versions: {},
         ...stand(remote.host.name),
       };
@@ -82,8 +83,40 @@ const node = (name: string, more: object = {}) => ({
 });
 
 describe("the steps of a rolling change", () => {
-  it("upgrade in order: snapshot, control planes with etcd's leader last, their kubelets, workers in batches, add-ons", async () => {
-    assert.deepEqual(await setUp({ upgrade: { workersAtOnce: 2 } }).roll((name) => at(name, OLD, OLD)), [
+  const whole = (name: string): string[] => [`drain ${name}`, `${name}: whole_node`, `uncordon ${name}`];
+  const READ = { nodes: [] };
+
+  it("upgrade in order: snapshot, each control plane node once with etcd's leader last, workers in batches, add-ons", async () => {
+    const { roll } = setUp({ upgrade: { workersAtOnce: 2 } });
+    assert.deepEqual(await roll((name) => at(name, OLD, OLD), READ), [
+      "take",
+      ...["m2", "m3"].flatMap(whole),
+      ...["drain m1", "m1: move-leader 2", "m1: whole_node", "uncordon m1"],
+      ...["w1", "w2,w3"].flatMap(drained),
+      "publish",
+    ]);
+  });
+
+  it("repeat the turn of a control plane node that was left with a new kubelet, before the others'", async () => {
+    const stand = (name: string): Stand =>
+      name === "m3"
+        ? { ...at(name, NEW, NEW), parts: ["control-plane", "node"], unfinished: ["node"] }
+        : at(name, OLD, OLD);
+    const changes = await setUp().roll(stand, { nodes: [node("m3", { cordoned: true })] });
+    assert.deepEqual(changes.slice(0, 6), ["m3", "m2"].flatMap(whole));
+  });
+
+  it("restart the control planes by themselves for a patch release, whose kubelet leaves them running", async () => {
+    const changes = await setUp().roll((name) => at(name, "1.36.3", "1.36.3"), READ);
+    assert.deepEqual(changes.slice(1, 5), [
+      ...["m2", "m3", "m1"].map((name) => `${name}: control_plane`),
+      "m2: node",
+    ]);
+  });
+
+  it("upgrade all control planes first if the kubelet of one uses the load balancer", async () => {
+    const stand = (name: string): Stand => ({ ...at(name, OLD, OLD), usesOwnApi: name !== "m3" });
+    assert.deepEqual(await setUp({ upgrade: { workersAtOnce: 2 } }).roll(stand, READ), [
       "take",
       ...["m2", "m3", "m1"].map((name) => `${name}: control_plane`),
       ...["m2", "m3"].flatMap(drained),

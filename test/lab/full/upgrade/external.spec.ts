@@ -20,7 +20,7 @@ describe("a cluster with external etcd, from Kubernetes 1.36.4 to 1.37.2", funct
     assert.deepEqual(await processesOn("m1", "w2"), before);
   });
 
-  it("changes etcd with its leader last, then the control plane, its kubelets, and the workers in batches", async () => {
+  it("changes etcd with its leader last, then the control plane nodes, and the workers in batches", async () => {
     const roles = await Promise.all(MEMBERS.map((member) => etcdctl(member, "endpoint status")));
     const leader = MEMBERS[roles.findIndex((line) => /, true, false, /.test(line))];
     await editConfig((cluster) =>
@@ -31,7 +31,7 @@ describe("a cluster with external etcd, from Kubernetes 1.36.4 to 1.37.2", funct
     );
     await up();
     const stages = (await stagesOf("up")).filter((stage) =>
-      /^\w+: |^w.* drained|^snapshot|^transfer/.test(stage),
+      /^\w+: | drained|^snapshot|^transfer/.test(stage),
     );
     const followers = MEMBERS.filter((member) => member !== leader);
     assert.deepEqual(
@@ -41,9 +41,7 @@ describe("a cluster with external etcd, from Kubernetes 1.36.4 to 1.37.2", funct
         ...followers.map((member) => `${member}: etcd`),
         `transfer the leadership from ${leader} to ${followers[0]}`,
         `${leader}: etcd`,
-        ...["kube-apiserver", "kubelet"].flatMap((program) =>
-          ["m1", "m2", "m3"].map((master) => `${master}: ${program}`),
-        ),
+        ...["m1", "m2", "m3"].flatMap((master) => [`${master} drained`, `${master}: kube-apiserver`]),
         "w1 drained",
         "w1: kubelet",
         "w2, w3 drained",

@@ -1,16 +1,32 @@
 import { strict as assert } from "node:assert";
 import { readFile } from "node:fs/promises";
+import { CHECK_IMAGE } from "../../../../components/spec/artifacts";
 import * as hosts from "../../../../lab/hosts/hosts";
 import { withWebApp } from "../../../../lab/labHosts";
 import { closeSample, openSample } from "../../../../lab/probes/sample";
 import { inSample, withClientsDuringFaults } from "../../support/clients";
-import { COMPACT_WITH_WORKER, withCluster } from "../../support/cluster";
+import { COMPACT_WITH_WORKER, MASTERS, withCluster } from "../../support/cluster";
+import { etcdctl } from "../../support/etcd";
 import { assertNothingBroken, ha } from "../../support/ha";
 import { afterSaying, disturbedUp } from "../../support/killedUp";
-import { kubectl, waitForNodes } from "../../support/kubectl";
+import { apply, kubectl, waitFor, waitForNodes } from "../../support/kubectl";
 import { assertUpChangesNothing, editConfig, failingUp, lab, runOn, up } from "../../support/lab";
 import { preview, refusedPreview } from "../../support/preview";
 import { assertVersion, configureVersion, cordoned, runningVersions, stagesOf } from "../../support/upgrade";
+
+/** A pod on this node, and a budget that never lets it go. */
+function stuckPodOn(nodeName: string): string {
+  const metadata = { name: "never", namespace: "kube-system" };
+  const labels = { app: "never" };
+  const selector = { matchLabels: labels };
+  const containers = [{ name: "never", image: CHECK_IMAGE, args: ["pause"] }];
+  const template = { metadata: { labels }, spec: { nodeName, containers } };
+  const items = [
+    { apiVersion: "apps/v1", kind: "Deployment", metadata, spec: { selector, template } },
+    { apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata, spec: { selector, maxUnavailable: 0 } },
+  ];
+  return JSON.stringify({ apiVersion: "v1", kind: "List", items });
+}
 
 describe("a compact cluster with a worker, from Kubernetes 1.35.8 to 1.37.2", function () {
   this.bail(true);
@@ -32,29 +48,24 @@ describe("a compact cluster with a worker, from Kubernetes 1.35.8 to 1.37.2", fu
   });
 
   it("shows the restarts, the pods to move and a budget that allows no eviction", async () => {
-    await kubectl(
-      "-n",
-      "kube-system",
-      "create",
-      "pdb",
-      "never",
-      "--selector=k8s-app=kube-dns",
-      "--max-unavailable=0",
-    );
+    // On the second node in the order, so that the upgrade stops when it is half done.
+    const roles = await Promise.all(MASTERS.map((master) => etcdctl(master, "endpoint status")));
+    await apply(stuckPodOn(MASTERS.filter((_, i) => !/, true, false, /.test(roles[i]!))[1]!));
+    await waitFor(60, "-n", "kube-system", "--for=condition=Available", "deployment/never");
     const shown = await preview();
     assert.match(shown, /m2: etcd, kube-apiserver, .*kubelet, containerd; drained, \d+ pods? to move/);
     assert.match(shown, /w1: kubelet, containerd; drained/);
     assert.match(shown, /no eviction now: .*kube-system\/never/);
   });
 
-  it("stops at that budget, with a new control plane and no node cordoned", async () => {
+  it("stops at that budget, with one node upgraded and none cordoned", async () => {
     await editConfig((cluster) => void (cluster["upgrade"] = { drainSeconds: 40 }));
     assert.match(await failingUp(), /was not changed.*allow no eviction: .*kube-system\/never/);
-    const { controlPlane, kubelets, kubeProxy } = await runningVersions();
-    assert.deepEqual([controlPlane, kubelets[0], kubeProxy], [["1.36.4"], "1.35.8", ["1.35.8"]]);
+    const both = ["1.35.8", "1.36.4"];
+    assert.deepEqual(await runningVersions(), { controlPlane: both, kubelets: both, kubeProxy: ["1.35.8"] });
     assert.equal(await cordoned(), "");
     assert.match((await ha("backup", "list")).stdout, /^\d{8}T/m);
-    await kubectl("-n", "kube-system", "delete", "pdb", "never");
+    await kubectl("-n", "kube-system", "delete", "pdb,deployment", "never");
   });
 
   it("goes back from there by the old version in the config", async () => {
@@ -71,6 +82,8 @@ describe("a compact cluster with a worker, from Kubernetes 1.35.8 to 1.37.2", fu
     await closeSample(lab);
     assert.deepEqual(experience.service.failures, []);
     await assertVersion("1.36.4");
+    const turns = (await stagesOf("up")).flatMap((stage) => /^(\w+): /.exec(stage)?.[1] ?? []);
+    assert.deepEqual(turns.toSorted(), [...MASTERS, "w1"]);
     assert.equal(await cordoned(), "w1");
     await kubectl("uncordon", "w1");
     const dns = await kubectl(
@@ -109,7 +122,7 @@ describe("a compact cluster with a worker, from Kubernetes 1.35.8 to 1.37.2", fu
       await stopAt(/… snapshot/, 0, "engine");
     });
 
-    it("by a loss of power while a control plane restarts", () =>
+    it("by a loss of power while a control plane node restarts", () =>
       stopAt(/… (m\d): kube-apiserver/, 12, "power"));
 
     it("by killing the engine while another one restarts", () =>
