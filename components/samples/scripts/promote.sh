@@ -12,7 +12,7 @@ readonly NEW=$1
 readonly SILENCE=${MYSQL_SILENCE_SECONDS:-10} OPENING=${MYSQL_OPENING_SECONDS:-120}
 
 main() {
-  local was_open=0 end=$((SECONDS + SILENCE))
+  local was_open="" end=$((SECONDS + SILENCE))
   look_around
   # In a new cluster, or after the loss of a host, some servers answer late.
   until ((NEWEST > 0 && ${#REACHED[@]} == ${#SERVERS[@]})) || ((SECONDS >= end)); do
@@ -25,16 +25,18 @@ main() {
     return
   fi
   judge
-  if open_now "$OLD"; then was_open=1; fi
+  if open_now "$OLD"; then was_open=$OLD; fi
   say "term $((NEWEST + 1)): $NEW instead of $OLD"
-  tell "$NEW"
+  tell "$OLD" "$NEW"
   if opened; then
     say "$NEW takes writes"
     return
   fi
-  look_around
-  if ((was_open)); then
-    tell "$OLD"
+  if [[ -n $was_open ]]; then
+    look_around
+    # By the records NEW is the primary now.
+    OLD=$was_open
+    tell "$NEW" "$OLD"
     say "given back to $OLD"
   fi
   fail "$NEW did not open for writes; next: kubectl -n mysql logs $NEW -c role"
@@ -92,12 +94,12 @@ other() {
   done
 }
 
-# tell PRIMARY: begins a new term by writing the servers' records. The old primary gets its record first, so that it takes no more writes.
-# The new one gets it last, when no replica acknowledges commits of the old one any more.
+# tell FROM TO: begins a new term with the primary TO, by writing the servers' records. FROM gets its record first, so that it takes no more
+# writes. TO gets it last, when no replica acknowledges commits of FROM any more.
 tell() {
   local server
-  for server in "$OLD" "$(other)" "$NEW"; do
-    if reached "$server"; then record "$server" $((NEWEST + 1)) "$1"; fi
+  for server in "$1" "$(other)" "$2"; do
+    if reached "$server"; then record "$server" $((NEWEST + 1)) "$2"; fi
   done
 }
 

@@ -126,14 +126,15 @@ lead() {
       moving=1
     fi
   done
-  if [[ -n $ahead && ${SEEN[$ME.receiving]} == Yes ]]; then
+  # First, as a replica seems ahead by what has arrived since this server was asked, as long as the old primary takes writes.
+  if ((frozen && moving)) && [[ $(($(date +%s) - $(stat -c %Y "$RUN/term"))) -lt $PATIENCE ]]; then
+    state "waiting: for the other servers to follow"
+  elif [[ -n $ahead && ${SEEN[$ME.receiving]} == Yes ]]; then
     state "waiting: for what $ahead has"
   elif [[ -n $ahead ]]; then
     state "waiting: $ahead has transactions that are not here; next: promote $ahead"
   elif ((frozen == 0)); then
     state "waiting: no other server answers and follows, so a commit may be missing here"
-  elif ((moving)) && [[ $(($(date +%s) - $(stat -c %Y "$RUN/term"))) -lt $PATIENCE ]]; then
-    state "waiting: for the other servers to follow"
   elif [[ ${SEEN[$ME.receiving]} != No ]]; then
     # Transactions that arrive until it stops are checked in the next round.
     stop_receiving

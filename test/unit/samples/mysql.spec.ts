@@ -173,13 +173,24 @@ for (const engine of MYSQL_ENGINES)
       servers.follow("mysql-2");
       const { code, said } = await promoted;
       await writer.end();
-      assert.equal(code, 0, said);
+      assert.equal(code, 0, `${said}${servers.logs()}`);
       await has(servers, "mysql-1", writer.acknowledged);
       // The old primary becomes a replica, as it has no transaction that the new one lacks.
       await servers.until({ "mysql-0": "replica", "mysql-1": "primary", "mysql-2": "replica" });
       const again = await servers.promote("mysql-1");
       assert.equal(again.code, 0);
       assert.match(again.said, /is the primary already/);
+    });
+
+    it("give the role back to the old primary if the new one does not open", async () => {
+      await servers.leave("mysql-0");
+      const { code, said } = await servers.promote("mysql-0", 1);
+      assert.equal(code, 1, said);
+      assert.match(said, /given back to mysql-1/);
+      servers.follow("mysql-0");
+      const open = "SELECT name FROM ha_kubernetes.role WHERE NOT @@read_only";
+      assert.equal(await eventually(() => servers.sql("mysql-1", open)), "mysql-1");
+      await servers.until({ "mysql-0": "replica", "mysql-1": "primary", "mysql-2": "replica" });
     });
 
     it("make no server writable that answers alone", async () => {

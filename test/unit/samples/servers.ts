@@ -213,9 +213,9 @@ export class TestServers {
     }
   }
 
-  /** Runs promote.sh as the Job does. */
-  async promote(name: MysqlServer): Promise<{ code: number | null; said: string }> {
-    const env = { ...this.env(), MYSQL_SILENCE_SECONDS: "1", MYSQL_OPENING_SECONDS: "20" };
+  /** Runs promote.sh as the Job does. @param seconds in which the new primary must open */
+  async promote(name: MysqlServer, seconds = 60): Promise<{ code: number | null; said: string }> {
+    const env = { ...this.env(), MYSQL_SILENCE_SECONDS: "1", MYSQL_OPENING_SECONDS: String(seconds) };
     const child = spawn("bash", [this.script("promote.sh"), name], {
       env,
       stdio: ["ignore", "pipe", "pipe"],
