@@ -7,7 +7,7 @@ import type { Answer } from "./latency";
 // lab's network.
 // usage: loadGenerator.ts KUBECONFIG SECONDS; prints all answers as JSON.
 
-/** Milliseconds between two reads, and between two writes: 5 a second. 20 a second already took most of a machine with two processors. */
+/** Milliseconds between two reads, and between two writes: 5 a second, as 20 take most of a machine with two CPUs. */
 const EVERY_MS = 200;
 
 interface Kubeconfig {

@@ -20,7 +20,7 @@ export function addBackup(program: Command): void {
     .action((_, command: Command) => run(command, (hosts, progress) => onOneMember(hosts, "take", progress)));
   backup
     .command("list")
-    .description("list all snapshots on etcd's hosts and in the remote store, newest first")
+    .description("list all snapshots on the etcd hosts and in the remote store, newest first")
     .option("--json", "print JSON")
     .addHelpText("after", "\nExample:\n  $ ha backup list")
     .action((_, command: Command) => run(command, list));

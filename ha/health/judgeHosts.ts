@@ -107,13 +107,14 @@ function certificates(facts: readonly HostFacts[]): Finding {
   const count = all.reduce((sum, one) => sum + one.count, 0);
   const text = ({ file, host }: (typeof all)[number]) => `${file} on ${host.name}`;
   const next = renewal(first.file);
-  const ended = all.filter(({ days }) => days < 1);
-  if (ended.length > 0) return fail("certificates", `ended, or ends today: ${listed(ended.map(text))}`, next);
+  const expired = all.filter(({ days }) => days < 1);
+  if (expired.length > 0)
+    return fail("certificates", `expired, or expires today: ${listed(expired.map(text))}`, next);
   return first.days < CERTIFICATE_DAYS
-    ? warn("certificates", `${text(first)} ends in ${first.days} days`, next)
+    ? warn("certificates", `${text(first)} expires in ${first.days} days`, next)
     : ok(
         "certificates",
-        `${count} on ${all.length} hosts, the first to end in ${first.days} days: ${text(first)}`,
+        `${count} on ${all.length} hosts, the first to expire in ${first.days} days: ${text(first)}`,
       );
 }
 

@@ -109,9 +109,9 @@ check_certificates() {
   fi
   read -r days file <"$work/ends"
   if [ "$days" -lt "$CHECK_CERTIFICATE_DAYS" ]; then
-    finding fail certificates "$file ends in $days days" "ha repair certificates"
+    finding fail certificates "$file expires in $days days" "ha repair certificates"
   else
-    finding ok certificates "$(wc -l <"$work/ends") certificates, the first to end in $days days: $file"
+    finding ok certificates "$(wc -l <"$work/ends") certificates, the first to expire in $days days: $file"
   fi
 }
 

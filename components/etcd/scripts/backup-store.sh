@@ -71,11 +71,11 @@ refusal() {
   case $seen in
   *'wrong password'*)
     cause="it was made with another password than that of etcd.backup.passwordSecret"
-    next="set the first password again, or name a new folder in etcd.backup; then: pulumi up"
+    next="set the first password again, or name a new directory in etcd.backup; then: pulumi up"
     ;;
   *'Permission denied'*)
-    cause="its user does not accept the key of etcd.backup.ssh.privateKeySecret, or may not write to the folder"
-    next="look at the user's authorized_keys and folder there"
+    cause="its user does not accept the key of etcd.backup.ssh.privateKeySecret, or may not write to the directory"
+    next="look at the user's authorized_keys and directory there"
     ;;
   *'Host key verification failed'*)
     cause="it shows another host key than etcd.backup.ssh.hostKey"

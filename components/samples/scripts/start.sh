@@ -38,7 +38,7 @@ main() {
     rm "$RUN/accounts.sql"
     sync
     touch "$DATA/made"
-    say "made an empty data folder in $DATA"
+    say "made an empty data directory in $DATA"
   fi
   [[ -z $RESTORED ]] || touch "$RESTORED"
   # The file names the engine that made the data folder.

@@ -59,7 +59,7 @@ describe("judgeHosts", () => {
       services: "ok all enabled services are active",
       disks: "ok the fullest is /var/lib of e1 41 %",
       clocks: "ok within 2 s of each other",
-      certificates: "ok 33 on 11 hosts, the first to end in 300 days: /etc/kubernetes/pki/a.crt on m2",
+      certificates: "ok 33 on 11 hosts, the first to expire in 300 days: /etc/kubernetes/pki/a.crt on m2",
       vip: "ok lb1 has 192.168.10.100",
       "load-balancers": "ok 2 reach every API server",
       backup: "ok 19 minutes old in the remote store; a copy was verified 10 hours ago",
@@ -106,12 +106,12 @@ describe("judgeHosts", () => {
   it("warns of a certificate in its last month, and fails expired ones", () => {
     assert.equal(
       judged(replaced("m2", "300 ", "12 "))["certificates"],
-      "warn /etc/kubernetes/pki/a.crt on m2 ends in 12 days",
+      "warn /etc/kubernetes/pki/a.crt on m2 expires in 12 days",
     );
     const ended = judged((name, text) =>
       name.startsWith("m") ? text.replace(/\d+ (?=\/etc)/, "-1 ") : text,
     );
-    assert.match(ended["certificates"] ?? "", /^fail ended, .* on m1, .* on m2, .* on m3$/);
+    assert.match(ended["certificates"] ?? "", /^fail expired, .* on m1, .* on m2, .* on m3$/);
   });
 
   it("names the command that repairs a failing member of etcd or renews a certificate", () => {

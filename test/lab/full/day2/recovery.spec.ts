@@ -147,7 +147,7 @@ describe("docs/operations/recovery", () => {
       await Promise.all(["m1", "m2", "m3"].map(expireCertificates));
       await assertReported(
         "certificates",
-        /^ended, .* on m1, .* on m2, .* on m3$/,
+        /^expired, .* on m1, .* on m2, .* on m3$/,
         /^ha repair certificates$/,
       );
       await runAsOperator(repair);
