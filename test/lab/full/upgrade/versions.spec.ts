@@ -122,13 +122,13 @@ describe("a compact cluster with a worker, from Kubernetes 1.35.8 to 1.37.2", fu
       await stopAt(/… snapshot/, 0, "engine");
     });
 
+    it("by killing the engine in a drain", () => stopAt(/… m\d drained/, 4, "engine"));
+
     it("by a loss of power while a control plane node restarts", () =>
       stopAt(/… (m\d): kube-apiserver/, 12, "power"));
 
     it("by killing the engine while another one restarts", () =>
       stopAt(/✓ m\d: kube-apiserver[^]*… m\d: kube-apiserver/, 5, "engine"));
-
-    it("by killing the engine in a drain", () => stopAt(/… m\d drained/, 4, "engine"));
 
     it("by a loss of power while a kubelet restarts", () => stopAt(/… (w1): kubelet/, 1, "power"));
 
