@@ -4,10 +4,13 @@ import type { Remote } from "../host/remote";
 import { retry } from "../host/retry";
 import { timeoutOf } from "../spec/timeoutFactor";
 import { moveLead } from "./etcdMember";
-import { checkNode, checkWorks, gate, thoseThatDo, type Duty } from "./gate";
+import { checkNode, gate, thoseThatDo, type Duty } from "./gate";
 import { namesOf, type Hosts } from "./hosts";
 import type { Lock } from "./lock";
 import type { Reporter } from "./reporter";
+
+/** Seconds in which a kubelet that has just restarted probes its pods. */
+const SETTLE_SECONDS = 20;
 
 /** A command that holds the lock, and takes hosts out of service in turn. */
 export interface Run {
@@ -39,9 +42,9 @@ export interface Turn {
 export async function takeTurn(run: Run, { remotes, duties, follows = [], drain, act }: Turn): Promise<void> {
   const { hosts, progress } = run;
   const nodes = drain?.nodes ?? [];
+  const seconds = timeoutOf(hosts.access, run.gateSeconds ?? 0);
   const passGate = async (): Promise<void> => {
     await run.lock.renew();
-    const seconds = timeoutOf(hosts.access, run.gateSeconds ?? 0);
     await hosts.each((node) => retry(seconds, () => checkNode(node)), follows);
     for (const remote of remotes) await gate(remote, duties, hosts, seconds);
   };
@@ -72,7 +75,7 @@ export async function takeTurn(run: Run, { remotes, duties, follows = [], drain,
   if (failures.size > 0) {
     // A host that has taken its change back goes into service again; a broken one gets no pods.
     const works = (node: Remote): Promise<Remote[]> =>
-      checkWorks(node, hosts).then(
+      retry(Math.min(seconds, SETTLE_SECONDS), () => checkNode(node)).then(
         () => [node],
         () => [],
       );

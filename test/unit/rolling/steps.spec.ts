@@ -14,7 +14,7 @@ const [OLD, NEW] = ["1.35.8", "1.36.4"];
 type Stand = Partial<Omit<Survey, "remote">>;
 
 /** Hosts m1 to m3 with stacked etcd, of which m1 leads, and w1 to w3. */
-function setUp(config: object = {}) {
+function setUp(config: object = {}, run: object = {}) {
   const hosts = [1, 2, 3].flatMap((n) => [
     rawHost("master", n, { name: `m${n}` }),
     rawHost("worker", n, { name: `w${n}` }),
@@ -43,6 +43,7 @@ function setUp(config: object = {}) {
     });
     await rollOut({
       ...fake.run,
+      ...run,
       cluster,
       surveys,
       warn: () => undefined,
@@ -190,6 +191,18 @@ describe("the steps of a rolling change", () => {
       roll((name) => at(name, NEW, OLD)),
       /the kubelet exits/,
     );
+    assert.deepEqual(changes(), drained("m2"));
+  });
+
+  it("put it into service again also if its pods are shown as ready only a moment later", async () => {
+    const { fake, roll, changes } = setUp({}, { gateSeconds: 5 });
+    fake.onChange = (change) => {
+      if (change !== "m2: change_node") return;
+      fake.down.push("m2");
+      setTimeout(() => fake.down.pop(), 100);
+      throw new RemoteError("m2", 70, "m2: the kubelet exits");
+    };
+    await assert.rejects(roll((name) => at(name, NEW, OLD)));
     assert.deepEqual(changes(), drained("m2"));
   });
 
