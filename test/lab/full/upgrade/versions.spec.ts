@@ -128,7 +128,7 @@ describe("a compact cluster with a worker, from Kubernetes 1.35.8 to 1.37.2", fu
       stopAt(/… (m\d): kube-apiserver/, 12, "power"));
 
     it("by killing the engine while another one restarts", () =>
-      stopAt(/✓ m\d: kube-apiserver[^]*… m\d: kube-apiserver/, 5, "engine"));
+      stopAt(/✓ m\d: kube[^]*… m\d: kube-apiserver/, 5, "engine"));
 
     it("by a loss of power while a kubelet restarts", () => stopAt(/… (w1): kubelet/, 1, "power"));
 
