@@ -33,14 +33,20 @@ export function batchesOf<T>([first, ...rest]: readonly T[], size: number): T[][
 }
 
 /** The hosts on which a part has to change: first those on which it is unfinished or down, last etcd's leader. */
-export async function inOrder({ hosts, surveys }: Change, part: Part): Promise<Survey[]> {
+export async function inOrder(
+  { hosts, surveys }: Change,
+  part: Part,
+  chosen: (one: Survey) => boolean = () => true,
+): Promise<Survey[]> {
   const rank = async (one: Survey): Promise<[Survey, number]> => {
     const duty = part === "etcd" ? "etcd" : hosts.masters.includes(one.remote) ? "api" : undefined;
     if (one.unfinished.includes(part) || (duty && (await thoseThatDo(duty, [one.remote])).length === 0))
       return [one, 0];
     return [one, hosts.members.includes(one.remote) && (await leads(one.remote)) ? 2 : 1];
   };
-  const ranked = await Promise.all(surveys.filter(({ parts }) => parts.includes(part)).map(rank));
+  const ranked = await Promise.all(
+    surveys.filter((one) => one.parts.includes(part) && chosen(one)).map(rank),
+  );
   return ranked.toSorted(([, a], [, b]) => a - b).map(([one]) => one);
 }
 

@@ -109,7 +109,7 @@ async function changeEtcd(change: Change): Promise<void> {
 
 /** One node at a time, and only the programs that change. */
 async function changeControlPlanes(change: Change, chosen: (node: Survey) => boolean): Promise<void> {
-  for (const { remote, programs } of (await inOrder(change, "control-plane")).filter(chosen)) {
+  for (const { remote, programs } of await inOrder(change, "control-plane", chosen)) {
     const restart = (): Promise<void> => act(change, remote, "change_control_plane", programs.join(", "));
     await takeTurn(change, { remotes: [remote], duties: ["api"], act: restart });
   }
@@ -128,9 +128,9 @@ async function changeNodes(
 ): Promise<void> {
   const { cluster, hosts } = change;
   const drained = ({ remote }: Survey): boolean => nodeOf(remote, facts)?.cordoned === true;
-  const nodes = (await inOrder(change, "node"))
-    .filter(chosen)
-    .toSorted((a, b) => Number(drained(b)) - Number(drained(a)));
+  const nodes = (await inOrder(change, "node", chosen)).toSorted(
+    (a, b) => Number(drained(b)) - Number(drained(a)),
+  );
   const isMaster = ({ remote }: Survey): boolean => hosts.masters.includes(remote);
   const workers = nodes.filter((node) => !isMaster(node));
   const batches = [
