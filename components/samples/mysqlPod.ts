@@ -121,7 +121,7 @@ export function serverPod(spec: MysqlSpec): types.input.core.v1.PodSpec {
       {
         ...container("role", spec, ["role.sh"], { run, data }),
         env,
-        // role.sh runs a client for some milliseconds every two seconds. To fill an empty server it copies the data of another one.
+        // role.sh runs a few clients in each round. To fill an empty server it copies the data of another one.
         resources: { requests: { cpu: "20m", memory: "32Mi" }, limits: { memory: "256Mi" } },
         livenessProbe: { ...probe("role"), initialDelaySeconds: 30, periodSeconds: 30, timeoutSeconds: 5 },
         readinessProbe: { ...probe("role"), ...READINESS, periodSeconds: 10 },

@@ -12,8 +12,9 @@ readonly AS_PROBE=("--defaults-file=$SECRETS/probe.cnf" --protocol=socket "--soc
 case $1 in
 alive) exec "$ADMIN" "${AS_PROBE[@]}" ping ;;
 ready)
-  grep -qxE 'primary|replica' "$STATE"
-  "$CLIENT" "${AS_PROBE[@]}" --batch --skip-column-names <<<'SELECT term FROM ha_kubernetes.role' >/dev/null
+  read -r state <"$STATE"
+  [[ $state == primary || $state == replica ]] || exit 1
+  exec "$CLIENT" "${AS_PROBE[@]}" --batch --skip-column-names <<<'SELECT term FROM ha_kubernetes.role' >/dev/null
   ;;
 role) [[ $(cat "$STATE") == filling* ]] || [[ $(($(date +%s) - $(stat -c %Y "$STATE"))) -lt 180 ]] ;;
 esac

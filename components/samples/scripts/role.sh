@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Keeps this pod's server in its role: primary, replica, or out of service. Every two seconds it reads the state of all servers and takes the
+# Keeps this pod's server in its role: primary, replica, or out of service. In each round it reads the state of all servers and takes the
 # next step. So the result is the same in whichever order the servers start, and after any interrupted step.
 #   role.sh [turn]   with `turn`: a single round
 set -Eeuo pipefail
@@ -8,6 +8,8 @@ set -Eeuo pipefail
 
 # Seconds that a new primary waits for servers that answer, but don't replicate from it yet.
 readonly PATIENCE=30
+# Seconds between two rounds, and the rounds that are left out while all is well.
+readonly PAUSE=${MYSQL_TURN_SECONDS:-2} RESTING_ROUNDS=6
 
 main() {
   if [[ ${1:-} == turn ]]; then
@@ -17,7 +19,7 @@ main() {
   while true; do
     # A process of its own, as bash ignores `set -e` left of `||`. Steps fail while the server starts or stops.
     bash "${BASH_SOURCE[0]}" turn || state "waiting: a step failed and is tried again"
-    sleep "${MYSQL_TURN_SECONDS:-2}"
+    sleep "$PAUSE"
   done
 }
 
@@ -116,6 +118,7 @@ lead() {
   local server frozen=0 moving=0 ahead=
   if [[ ${SEEN[$ME.closed]} == 0 ]]; then
     state primary
+    rest "$1" "$ME"
     return
   fi
   for server in "${PEERS[@]}"; do
@@ -173,7 +176,22 @@ obey() {
     [[ $(ask "$ME" <<<'SELECT term FROM ha_kubernetes.role') != "$1" ]] || start_replication
   else
     state replica
+    rest "$1" "$2"
   fi
+}
+
+# rest TERM PRIMARY: waits if all servers are in this term and the primary takes writes, as each round starts three clients. It waits in this
+# pod's server, so that a promotion or the server's end cuts it short.
+rest() {
+  local server round
+  [[ ${SEEN[$2.closed]:-} == 0 ]] || return 0
+  for server in "${SERVERS[@]}"; do
+    [[ ${SEEN[$server.term]:-} == "$1" ]] || return 0
+  done
+  # Two statements, as a sleeping query would hold a lock on the table.
+  for ((round = 0; round < RESTING_ROUNDS; round++)); do
+    echo "SELECT term INTO @term FROM ha_kubernetes.role; DO SLEEP(IF(@term = $1, $PAUSE, 0));"
+  done | ASK_SECONDS=$((RESTING_ROUNDS * (${PAUSE%.*} + 1))) ask "$ME" 2>/dev/null || true
 }
 
 # strays PRIMARY: whether this pod's server has transactions that the writable primary lacks. If so, it is put out of service until it is

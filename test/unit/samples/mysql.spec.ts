@@ -27,6 +27,12 @@ for (const engine of MYSQL_ENGINES)
         assert.throws(() => servers.sql(name, "INSERT INTO app.numbers VALUES (2)", "app"), /read-only/);
     });
 
+    it("wait in one connection each while all is well", async () => {
+      const resting = "SELECT id FROM information_schema.processlist WHERE state = 'User sleep'";
+      for (const name of MYSQL_SERVERS)
+        assert.match(await eventually(() => servers.sql(name, resting)), /^\d+$/);
+    });
+
     it("acknowledge no commit without a replica, also when the client's connection is killed", async () => {
       await Promise.all([servers.kill("mysql-1"), servers.kill("mysql-2")]);
       const cutOff = servers.writer("mysql-0", 10);
