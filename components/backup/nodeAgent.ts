@@ -40,7 +40,7 @@ export function nodeAgent(
       metadata,
       exceptions: {
         "no-host-path": "the agent reads volumes of all kinds where the node mounts them",
-        "run-as-non-root": "only root can read the kubelet's folders",
+        "run-as-non-root": "only root can read the kubelet's directories",
       },
       podAnnotations: configAnnotation(CONFIG),
       pod: { ...pod(egress), affinity: onWorkers(controlPlaneWorks) },

@@ -139,7 +139,7 @@ function* outsideOfHosts(config: ClusterConfig, key: "podCidr" | "serviceCidr"):
 /** Addresses and names of hosts, each after its owner. */
 function addressesInUse({ endpoint, ssh, hosts }: ClusterConfig): [owner: string, address: string][] {
   const all: [string, () => string | undefined][] = [
-    ["the API's address", () => endpoint.address],
+    ["the API endpoint", () => endpoint.address],
     ["the jump host", () => ssh.jump?.address],
     ...hosts.flatMap((host, i): [string, () => string | undefined][] => [
       [`${nameOf(hosts, i)}'s address`, () => host.address],

@@ -5,7 +5,7 @@ import { allHosts, roleNames } from "./roles";
 
 /** Labels of the hosts of each role, in messages and docs. */
 export const HOST_LISTS = {
-  master: "hosts (masters)",
+  master: "hosts (control plane)",
   etcd: "hosts (etcd)",
   worker: "hosts (workers)",
   loadbalancer: "hosts (load balancers)",

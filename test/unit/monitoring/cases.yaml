@@ -577,7 +577,7 @@ LoadBalancerWithoutPeer:
     series: { 'ha_kubernetes_vrrp_state{node="lb2",instance_name="api",state="FAULT"}': "0x4 1x20" }
     at: 3m
     labels: { severity: critical, node: lb2, instance_name: api, state: FAULT }
-    summary: "lb2 can't take the API's address over (FAULT)"
+    summary: "lb2 can't take over the VIP (FAULT)"
     description: "If the other load balancer fails too, the API can't be reached. Next: on lb2: journalctl -t api-vip -n 20; systemctl status haproxy keepalived."
   silent:
     # One load balancer has the address, and the other is ready to take it over.
@@ -591,7 +591,7 @@ VIPMoved:
     series: { 'ha_kubernetes_vrrp_state{node="lb2",instance_name="api",state="MASTER"}': "0x10 1x20" }
     at: 5m
     labels: { severity: info, node: lb2, instance_name: api, state: MASTER }
-    summary: "lb2 took or gave up the API's address in the last 10 minutes"
+    summary: "lb2 took or gave up the VIP in the last 10 minutes"
     description: "New connections failed for about a second. Unless the move was planned, one load balancer has a problem. Next: on both load balancers: journalctl -t api-vip -n 20."
   silent:
     # The series is new: the address did not move.

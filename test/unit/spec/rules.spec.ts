@@ -59,7 +59,7 @@ const ADDRESSES: Case[] = [
     "a network that holds the hosts",
     () => goodConfig({ network: { podCidr: "192.168.0.0/16" } }),
     [
-      'network.podCidr: "192.168.0.0/16" holds the API\'s address 192.168.10.100 and 11 more addresses in use',
+      'network.podCidr: "192.168.0.0/16" holds the API endpoint 192.168.10.100 and 11 more addresses in use',
       "fix: choose a network that nothing outside the cluster uses",
     ],
   ],
