@@ -7,6 +7,7 @@ import { Progress } from "../ha/shared/progress";
 import { clear, measureAddOns, measureScript, measureUp } from "./variants";
 import type { AddOnRun, ScriptRun, UpRun } from "./figures";
 import { buildCompact, compactReport, measureCompact } from "./compact";
+import { firstDownloadReport, measureFirstDownload } from "./firstDownload/firstDownload";
 import { CpuMeter } from "./cpuTime";
 import { addOnSummary, summary, traces } from "./report";
 import { saveFigures } from "./save";
@@ -64,6 +65,15 @@ program
   .option("--runs <n>", "builds, each with three losses of power", count, 3)
   .addOption(saveOption())
   .action((options: Repeated) => repeat("compact", options, measureCompact, compactReport));
+
+program
+  .command("first-download")
+  .description("measures npm run lab in a new clone without Go, which downloads from a stand-in for upstream")
+  .option("--runs <n>", "clones, each with empty caches", count, 3)
+  .addOption(saveOption())
+  .action((options: Repeated) =>
+    repeat("first-download", options, measureFirstDownload, firstDownloadReport),
+  );
 
 program
   .command("upgrade")
@@ -215,7 +225,7 @@ async function hosts({ runs, only, rate, save }: WithClients & { only?: Kind }):
 
 /** Repeats a measurement that builds its own cluster, and removes the lab afterwards. */
 async function repeat<T>(
-  section: "compact" | "upgrade",
+  section: "compact" | "first-download" | "upgrade",
   { runs, save }: Repeated,
   measure: (lab: Lab, progress: Progress) => Promise<T>,
   report: (runs: readonly T[]) => string,

@@ -5,6 +5,7 @@ import { writeSection } from "../test/docs/markdown";
 export const SECTIONS = [
   "build",
   "add-ons",
+  "first-download",
   "compact",
   "upgrade",
   "hosts",

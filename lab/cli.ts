@@ -26,7 +26,7 @@ program
   .option("--masters <n>", "control plane nodes", count)
   .option("--workers <n>", "dedicated workers", count)
   .addOption(
-    new Option("--cni <cni>", "pod network; calico needs --images and --charts").choices([
+    new Option("--cni <cni>", "pod network; calico needs --charts, and without internet --images").choices([
       "kube-router",
       "calico",
     ]),
@@ -36,6 +36,12 @@ program
       "--source <source>",
       "upstream: hosts download and pull from a stand-in for the internet",
     ).choices(["bundle", "upstream"]),
+  )
+  .addOption(
+    new Option(
+      "--programs <how>",
+      "the lab's binaries and images; default: download if upstream answers",
+    ).choices(["download", "compile"]),
   )
   .option("--ssh-network", "reach the hosts by ssh over a second network only")
   .option("--vm <host...>", "boot these hosts as virtual machines: w1 has Debian 12, w1:13 Debian 13")

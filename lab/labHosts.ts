@@ -33,6 +33,8 @@ export interface Shape {
   readonly cni?: Cni;
   /** Where hosts get binaries and images: the lab's bundle by default, or a server that stands in for upstream. */
   readonly source?: "bundle" | "upstream";
+  /** Whether the lab takes upstream's releases, or compiles its programs, as it does by default. */
+  readonly programs?: "download" | "compile";
   /** Absolute path of a directory with image archives that the lab adds to its own. */
   readonly images?: string;
   /** Absolute path of a directory with chart files under upstream's names. */

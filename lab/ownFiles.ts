@@ -17,7 +17,7 @@ export interface Archive {
 }
 
 /** Lists the image archives that the user brings; throws if they or the charts are not all that the shape needs. */
-export async function checkOwnFiles({ cni, images, charts }: Shape): Promise<Archive[]> {
+export async function checkOwnFiles({ cni, images, charts, programs }: Shape): Promise<Archive[]> {
   for (const [flag, directory] of Object.entries({ images, charts }))
     if (directory !== undefined && !statSync(directory, { throwIfNoEntry: false })?.isDirectory())
       throw new Error(`--${flag} ${directory} is no directory`);
@@ -29,7 +29,7 @@ export async function checkOwnFiles({ cni, images, charts }: Shape): Promise<Arc
   const missing = cniImages(cni, versions).filter((image) => !brought.includes(image));
   const chart = chartOf("tigera-operator").file;
   const problems = [
-    ...(missing.length > 0
+    ...(missing.length > 0 && programs !== "download"
       ? [
           `--images DIR needs archives of ${missing.join(", ")}. Next, for each: docker pull IMAGE && docker save -o DIR/NAME.tar IMAGE`,
         ]
@@ -118,7 +118,8 @@ export async function takeCharts(lab: Lab, directory: string): Promise<void> {
   await writeFile(join(chartsOf(lab), "SHA256SUMS"), lines.map((line) => `${line}\n`).join(""));
 }
 
-async function sha256Of(path: string): Promise<string> {
+/** Checksum of a file, in hex. */
+export async function sha256Of(path: string): Promise<string> {
   const hash = createHash("sha256");
   await pipeline(createReadStream(path), hash);
   return hash.digest("hex");

@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
+import { DATABASE_IMAGES } from "../components/spec/samples";
 import { BUNDLE_SERVER, OBJECT_STORE, STACK, type Lab } from "./lab";
 import { BUCKET } from "./objectStore";
 import { chartsOf } from "./ownFiles";
@@ -58,7 +59,7 @@ export async function writeStackConfig(lab: Lab, shape: Shape, bundle: string, f
         manifestSha256: createHash("sha256").update(manifest).digest("hex"),
       },
     }),
-    ...services(shape),
+    ...addOnsOf(shape, manifest.toString().split(/\s+/)),
     // All hosts share the machine's disk, so syncs take longer than etcd wants.
     etcd: { fsyncP99Ms: 10_000 },
     // SystemVerification needs cgroup v2 and a kernel config, which systemd-nspawn hosts may not have. NumCPU needs two
@@ -94,8 +95,11 @@ export async function editConfig(lab: Lab, change: (cluster: Config) => void): P
   await writeFile(file, stringify(stack), { mode: 0o600 });
 }
 
-/** The services on the cluster: all whose images the lab can make. */
-function services({ without = [], onlyWebApp = false, profile }: Shape) {
+/** The services on the cluster: all whose images the lab can make. The sample mysql runs MySQL if `images` has it, else MariaDB. */
+export function addOnsOf(
+  { without = [], onlyWebApp = false, profile }: Shape,
+  images: readonly string[],
+): Record<string, unknown> {
   // With all samples, three hosts with 2 CPUs each would have no room for the requests of mysql.
   const allPages = !onlyWebApp && profile !== "compact";
   const on = (part: Part) => !without.includes(part);
@@ -116,7 +120,10 @@ function services({ without = [], onlyWebApp = false, profile }: Shape) {
         distributedApp: allPages,
         nginxHa: allPages && on("metrics"),
         nginxImage: LAB_NGINX_IMAGE,
-        mysql: { enabled: !onlyWebApp && on("storage"), engine: "mariadb", image: LAB_MARIADB_IMAGE },
+        mysql: {
+          enabled: !onlyWebApp && on("storage"),
+          ...(!images.includes(DATABASE_IMAGES.mysql) && { engine: "mariadb", image: LAB_MARIADB_IMAGE }),
+        },
       },
     }),
   };

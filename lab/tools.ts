@@ -27,15 +27,22 @@ const PACKAGES: Record<string, string> = {
   "command -v jq": "jq",
   "command -v curl": "curl",
   "command -v ip": "iproute2",
-  "command -v gcc && echo '#include <stdio.h>' | gcc -E -": "gcc libc6-dev",
-  "pkg-config --exists libseccomp": "pkg-config libseccomp-dev",
-  "command -v zstd": "zstd",
   "command -v ssh": "openssh-client",
   "command -v openssl": "openssl",
 };
 
-/** Builds or downloads the tools that are missing; to be called after {@link installPackages}. */
-export async function getTools(lab: Lab, shape: Shape, progress: Progress): Promise<Tools> {
+/** Further packages, by the way in which the lab gets its programs. */
+const PACKAGES_TO = {
+  download: { "command -v skopeo": "skopeo" },
+  compile: {
+    "command -v gcc && echo '#include <stdio.h>' | gcc -E -": "gcc libc6-dev",
+    "pkg-config --exists libseccomp": "pkg-config libseccomp-dev",
+    "command -v zstd": "zstd",
+  },
+};
+
+/** Compiles the tools that are missing; to be called after {@link installPackages}. */
+export async function compileTools(lab: Lab, shape: Shape, progress: Progress): Promise<Tools> {
   const onLine = (line: string) => progress.say(line);
   const script = (path: string, ...args: string[]) =>
     run("bash", [join(lab.root, "lab", path), ...args], { onLine });
@@ -44,10 +51,7 @@ export async function getTools(lab: Lab, shape: Shape, progress: Progress): Prom
   if (missing.length > 0)
     await progress.stage(`compile ${missing.join(", ")}`, () => script("tools/build.sh", ...missing));
   const pulumi = await progress.stage("Pulumi CLI and language host", () => script("tools/pulumi.sh"));
-  process.env.PATH = `${pulumi}:${process.env.PATH ?? ""}`;
-  await progress.stage("provider plugins", () =>
-    plugins(lab, () => script("tools/build.sh", "pulumi-resource-kubernetes"), progress),
-  );
+  await getPlugins(lab, pulumi, () => script("tools/build.sh", "pulumi-resource-kubernetes"), progress);
   const bundle = await progress.stage("bundle of binaries and images", () =>
     script("bundle/build.sh", ...bundleArguments(shape)),
   );
@@ -90,9 +94,9 @@ function bundleArguments({ without = [], kubernetes = DEFAULT_KUBERNETES_VERSION
 }
 
 /** Installs the missing packages of {@link PACKAGES}. */
-export async function installPackages(progress: Progress): Promise<void> {
+export async function installPackages({ programs = "compile" }: Shape, progress: Progress): Promise<void> {
   const missing: string[] = [];
-  for (const [probe, packages] of Object.entries(PACKAGES)) {
+  for (const [probe, packages] of Object.entries({ ...PACKAGES, ...PACKAGES_TO[programs] })) {
     await run("bash", ["-c", probe]).catch(() => missing.push(...packages.split(" ")));
   }
   if (missing.length === 0) return;
@@ -101,10 +105,19 @@ export async function installPackages(progress: Progress): Promise<void> {
   );
 }
 
-async function plugins(lab: Lab, kubernetes: () => Promise<string>, progress: Progress): Promise<void> {
+/** Installs the provider plugins with the CLI in directory `pulumi`. @param kubernetes gives that provider if it can't be downloaded */
+export async function getPlugins(
+  lab: Lab,
+  pulumi: string,
+  kubernetes: () => Promise<string>,
+  progress: Progress,
+): Promise<void> {
+  process.env.PATH = `${pulumi}:${process.env.PATH ?? ""}`;
   const home = join(lab.dir, "pulumi");
   await mkdir(home, { recursive: true });
-  for (const plugin of await installPlugins(home, lab.cache, kubernetes)) {
+  for (const plugin of await progress.stage("provider plugins", () =>
+    installPlugins(home, lab.cache, kubernetes),
+  )) {
     progress.say(`plugin ${plugin.name} ${plugin.version}: ${plugin.kind} (${plugin.note})`);
   }
 }

@@ -3,10 +3,11 @@ import { join } from "node:path";
 import { serveBundle } from "./bundleServer";
 import { storedResources } from "./checkpoint";
 import { patchChecksums } from "./checksums";
+import { downloadTools } from "./downloads/tools";
 import { Engine } from "./engine";
 import { EventFollower } from "./events";
 import { ensureBase, up as bootHosts } from "./hosts/hosts";
-import { coreComesFirst } from "./firstRun";
+import { choosePrograms, coreComesFirst } from "./firstRun";
 import { relayInterrupts } from "./interrupt";
 import type { Lab } from "./lab";
 import { clearStaleLock } from "./lock";
@@ -16,7 +17,7 @@ import { Progress } from "../ha/shared/progress";
 import { COMPACT_SHAPE, coreOf, DEFAULT_SHAPE, hostsOf, weightOf, type Shape } from "./labHosts";
 import { leadToUpstream, serveUpstream } from "./site/upstream";
 import { SSH_KEY, STORE_KEYS, writeKnownHosts, writeStackConfig } from "./stackConfig";
-import { fetchSources, getTools, installPackages, type Tools } from "./tools";
+import { compileTools, fetchSources, installPackages, type Tools } from "./tools";
 import { traceTable } from "./trace";
 import { checkVms, serveVmPackages, vmOf } from "./vms";
 
@@ -76,10 +77,12 @@ export async function prepare(lab: Lab, wanted: Partial<Shape>, progress: Progre
   }
   checkVms(shape);
   const archives = await checkOwnFiles(shape);
-  await installPackages(progress);
+  await installPackages(shape, progress);
   // On a first run both take minutes: compiling needs processors, the hosts' root file system network and disk.
   const [tools] = await Promise.all([
-    getTools(lab, shape, progress),
+    shape.programs === "download"
+      ? downloadTools(lab, shape, archives, progress)
+      : compileTools(lab, shape, progress),
     progress.stage("root file system of the hosts", () => ensureBase((line) => progress.say(line))),
   ]);
   if (archives.length > 0)
@@ -165,12 +168,13 @@ export async function operate(
 export async function up(lab: Lab, wanted: Partial<Shape>): Promise<void> {
   const progress = new Progress();
   try {
-    const shape = await completeShape(lab, wanted);
+    const programs = await choosePrograms(wanted, (await readState(lab))?.shape);
+    const shape = await completeShape(lab, { ...wanted, programs });
     checkVms(shape);
     await checkOwnFiles(shape);
     if (await coreComesFirst(lab, shape, progress)) {
       // Compiling leaves the network idle, so the services' sources are downloaded meanwhile.
-      const sources = fetchSources(lab, shape);
+      const sources = programs === "compile" ? fetchSources(lab, shape) : undefined;
       await build(lab, coreOf(shape), progress);
       await sources;
       // If the run is interrupted from here on, the next `npm run lab` adds the services.

@@ -6,7 +6,7 @@ import { classesOn } from "./storageClasses";
 import { checkImage } from "./validators/names";
 
 /** Images of the replicated database: MySQL's and MariaDB's long-term branches. */
-const DATABASE_IMAGES = {
+export const DATABASE_IMAGES = {
   mysql: "docker.io/library/mysql:8.4.6",
   mariadb: "docker.io/library/mariadb:10.11.14",
 } as const;

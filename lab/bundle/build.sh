@@ -47,7 +47,7 @@ fi
 key=$({
   printf '%s\n' "$@" "${wanted[@]}"
   "$tools" --dir "${kubernetes[@]}" "${others[@]}" | sed 's|.*/||'
-  cat "$here/build.sh" "$here/upstream.json" "$here/../images/build.sh"
+  cat "$here/build.sh" "$here/../images/build.sh"
 } | sha256sum | cut -c1-12)
 bundle=$cache/bundles/$key
 mkdir -p "$cache/bundles" "$cache/locks"
@@ -62,26 +62,12 @@ rm -rf "$work"
 mkdir -p "$work/images"
 arch=$(go env GOARCH)
 
-# Upstream's own releases are taken where they can be had: one probe decides for all of them.
-upstream='' source='built from modules'
-if [[ $arch == amd64 ]] && curl -sfL -m 5 -o /dev/null "https://dl.k8s.io/release/v$1/bin/linux/$arch/kubelet.sha256"; then
-  upstream=1 source="upstream's releases"
-fi
-echo "bundle: $source" >&2
 "$tools" "${kubernetes[@]}" "${others[@]}" >/dev/null
 
-# take PATH COMMAND...: the release at the address, or what the command makes
+# take PATH COMMAND...: lets the command make the file at upstream's path
 take() {
-  local path=$1 sum
-  shift
-  mkdir -p "$work/${path%/*}"
-  sum=$(jq -r --arg path "$path" '.[$path] // empty' "$here/upstream.json")
-  if [[ $upstream && $sum ]]; then
-    curl -sSfL --retry 3 -o "$work/$path" "https://$path"
-    sha256sum --check --quiet <<<"$sum  $work/$path"
-  else
-    "$@" "$work/$path"
-  fi
+  mkdir -p "$work/${1%/*}"
+  "${@:2}" "$work/$1"
 }
 
 built() { "$tools" "$1"; }

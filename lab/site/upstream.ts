@@ -8,12 +8,11 @@ import { answersInNetns, startInNetns, waitForAnswer } from "../netnsServer";
 import { run } from "../run";
 import { serverCertificate, siteCa, siteDirectory } from "./certificates";
 import { INSIDE, needPrograms } from "./server";
-import { DOWNLOAD_HOSTS, REGISTRY_HOSTS, type Fault } from "./upstreamHosts";
+import { NAMES, type Fault } from "./upstreamHosts";
 
 const NAME = "upstream";
 const REGISTRY_PORT = 5001;
 const REGISTRY = `127.0.0.1:${REGISTRY_PORT}`;
-const NAMES = [...Object.entries(DOWNLOAD_HOSTS).flat(), ...Object.keys(REGISTRY_HOSTS)];
 
 /** Serves a bundle's binaries and images under upstream's names and paths, by TLS, until the lab's network namespace goes. */
 export async function serveUpstream(lab: Lab, bundle: string): Promise<void> {

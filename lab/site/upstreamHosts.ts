@@ -1,7 +1,10 @@
-/** Servers of binaries, each with the one to which it redirects. */
+/** Servers of binaries, each with the one that sends the files. */
 export const DOWNLOAD_HOSTS: Readonly<Record<string, string>> = {
   "dl.k8s.io": "cdn.dl.k8s.io",
   "github.com": "release-assets.githubusercontent.com",
+  "get.pulumi.com": "get.pulumi.com",
+  // Pulumi asks for plugins here first. The stand-in has none, as if GitHub's rate limit were reached.
+  "api.github.com": "api.github.com",
 };
 
 /** Servers of images, each with its registry as images name it. */
@@ -11,6 +14,11 @@ export const REGISTRY_HOSTS: Readonly<Record<string, string>> = {
   "gcr.io": "gcr.io",
   "quay.io": "quay.io",
 };
+
+/** All names of the stand-in. */
+export const NAMES: readonly string[] = [
+  ...new Set([...Object.entries(DOWNLOAD_HOSTS).flat(), ...Object.keys(REGISTRY_HOSTS)]),
+];
 
 /** A bad day of upstream. */
 export interface Fault {

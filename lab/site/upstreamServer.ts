@@ -24,7 +24,7 @@ function faultOf(url: string): Fault | undefined {
 
 function download(host: string, path: string, response: ServerResponse, cut: boolean): void {
   const cdn = DOWNLOAD_HOSTS[host];
-  if (cdn !== undefined) {
+  if (cdn !== undefined && cdn !== host) {
     response.writeHead(302, { location: `https://${cdn}${path}` }).end();
     return;
   }

@@ -1,5 +1,6 @@
 /** Puts the provider plugins into a PULUMI_HOME: the official one if it is installed or can be downloaded, else its stand-in. */
-import { spawnSync } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { cp, mkdir, rename, rm } from "node:fs/promises";
 import { homedir } from "node:os";
@@ -91,12 +92,13 @@ async function download(id: PluginId<string>, pulumiHome: string, plugins: strin
   const target = join(plugins, folderName(id));
   // With a stand-in in this folder the CLI takes the plugin as installed, and downloads nothing.
   await rm(target, { recursive: true, force: true });
-  const { status } = spawnSync("pulumi", ["plugin", "install", "resource", id.name, id.version], {
+  const child = spawn("pulumi", ["plugin", "install", "resource", id.name, id.version], {
     env: { ...process.env, PULUMI_HOME: pulumiHome, PULUMI_SKIP_UPDATE_CHECK: "true" },
     stdio: ["ignore", "ignore", "inherit"],
     timeout: INSTALL_MS,
   });
-  return status === 0 && isOfficial(target);
+  await once(child, "close").catch(() => undefined);
+  return child.exitCode === 0 && isOfficial(target);
 }
 
 async function useStandIn(id: PluginId, plugins: string, cache: string): Promise<Installed> {

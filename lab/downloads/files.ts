@@ -1,0 +1,75 @@
+/** Downloads into the cache that all checkouts share. */
+import { existsSync } from "node:fs";
+import { chmod, mkdir, mkdtemp, rename, rm } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { DEFAULT_KUBERNETES_VERSION } from "../../components/spec/versions";
+import { sha256Of } from "../ownFiles";
+import { run } from "../run";
+
+/** curl retries only what may pass: timeouts, 429 and 5xx. A download that stalls for a minute is a timeout. */
+const CURL = ["-fsSL", "--retry", "6", "--connect-timeout", "20", "--speed-time", "60"];
+
+/** Whether this machine can download upstream's releases, and run those that the lab pins. */
+export async function upstreamAnswers(): Promise<boolean> {
+  if (process.arch !== "x64") return false;
+  const url = `https://dl.k8s.io/release/v${DEFAULT_KUBERNETES_VERSION}/bin/linux/amd64/kubectl`;
+  // curl knows the machine's proxy, but the lab may not have installed it yet.
+  const answer = existsSync("/usr/bin/curl")
+    ? run("curl", ["-fsILm", "5", url]).then(() => true)
+    : fetch(url, { method: "HEAD", signal: AbortSignal.timeout(5000) }).then(({ ok }) => ok);
+  return answer.catch(() => false);
+}
+
+/** Gives `path`, which `make` writes under another name unless it exists: an interrupted run leaves nothing that counts as whole. */
+export async function cached(path: string, make: (part: string) => Promise<unknown>): Promise<string> {
+  if (existsSync(path)) return path;
+  await mkdir(dirname(path), { recursive: true });
+  const work = await mkdtemp(`${path}.part-`);
+  try {
+    await make(join(work, "part"));
+    await rename(join(work, "part"), path);
+  } catch (error) {
+    // Another lab may have been faster.
+    if (!existsSync(path)) throw error;
+  } finally {
+    await rm(work, { recursive: true, force: true });
+  }
+  return path;
+}
+
+/** Downloads a file and verifies it. Without a pinned checksum, that in the publisher's file URL.sha256 counts. */
+export async function downloadFile(cache: string, url: string, pinned?: string): Promise<string> {
+  const sum = pinned ?? (await run("curl", [...CURL, `${url}.sha256`]));
+  if (!/^[0-9a-f]{64}$/.test(sum)) throw new Error(`${url}.sha256 has no checksum`);
+  return cached(join(cache, "downloads", sum), async (part) => {
+    await run("curl", [url, ...CURL, "-o", part]);
+    const found = await sha256Of(part);
+    if (found !== sum)
+      throw new Error(
+        `${url} has the checksum ${found}, not ${sum}. Likely cause: a proxy has answered in its place`,
+      );
+    await chmod(part, 0o755);
+  });
+}
+
+/** Downloads a tar.gz with one directory in it, and gives that directory. */
+export async function downloadDirectory(cache: string, url: string, sha256: string): Promise<string> {
+  const file = await downloadFile(cache, url, sha256);
+  return cached(`${file}.d`, async (part) => {
+    await mkdir(part);
+    await run("tar", ["-xzf", file, "-C", part, "--strip-components=1", "--no-same-owner"]);
+  });
+}
+
+/** Pulls an image, and gives its archive. */
+export function pullImage(cache: string, image: string): Promise<string> {
+  return cached(join(cache, "downloads", `${image.replaceAll(/[/:]/g, "_")}.tar`), (part) =>
+    run("skopeo", [
+      "copy",
+      "--quiet",
+      "--retry-times=3",
+      `docker://${image}`,
+      `docker-archive:${part}:${image}`,
+    ]),
+  );
+}
