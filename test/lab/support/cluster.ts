@@ -43,6 +43,8 @@ export function withCluster(shape: Shape): void {
       (standing.topology !== shape.topology ||
         standing.profile !== shape.profile ||
         standing.cni !== shape.cni ||
+        standing.images !== shape.images ||
+        standing.programs === "download" ||
         standing.source !== shape.source ||
         standing.kubernetes !== shape.kubernetes ||
         standing.sshNetwork !== shape.sshNetwork ||
@@ -67,19 +69,14 @@ export async function newHosts(shape: Shape): Promise<void> {
   await prepare(lab, shape, progress);
 }
 
+/** The files of the lab's directory that belong to one cluster. */
+export const STACK_FILES = ["state", "Pulumi.lab.yaml", "passphrase", "lab.json", "kubeconfig"];
+
 /** Removes the hosts, the state and the config. The ssh keys and plugins stay. */
 export async function removeAll(): Promise<void> {
   await endEngine();
   await hosts.down(lab);
-  for (const name of [
-    "state",
-    "Pulumi.lab.yaml",
-    "passphrase",
-    "lab.json",
-    "kubeconfig",
-    "bundle-server",
-    "charts",
-  ])
+  for (const name of [...STACK_FILES, "bundle-server", "charts"])
     await rm(join(lab.dir, name), { recursive: true, force: true });
 }
 
