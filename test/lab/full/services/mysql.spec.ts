@@ -1,8 +1,8 @@
 import { strict as assert } from "node:assert";
 import * as hosts from "../../../../lab/hosts/hosts";
 import { execInClient, CLIENT_CPU } from "../../support/client";
-import { onServer, setPrimary } from "../../support/mysql";
-import { WITH_SERVICES, withCluster } from "../../support/cluster";
+import { onServer, setPrimary, SQL_CLIENT } from "../../support/mysql";
+import { STACKED, WITH_SERVICES, withCluster } from "../../support/cluster";
 import { apply, kubectl, kubectlOnM1, createNamespace, waitFor } from "../../support/kubectl";
 import { assertUpChangesNothing, lab, progress, up } from "../../support/lab";
 import { eventually, scaled, sleep } from "../../support/timeouts";
@@ -18,7 +18,7 @@ function nodeOf(server: string): Promise<string> {
 
 /** Command of a client that connects as the application's user; its timeouts allow for a machine that stands still for two seconds. */
 const client = (service: string) =>
-  `timeout 10 mariadb --defaults-file=/etc/client/app.cnf --connect-timeout=5 --host=${service}.mysql.svc.cluster.local -N -B`;
+  `timeout 10 ${SQL_CLIENT} --defaults-file=/etc/client/app.cnf --connect-timeout=5 --host=${service}.mysql.svc.cluster.local -N -B`;
 
 /** Runs a statement in a client of the allowed namespace. */
 function sql(from: string, service: string, statement: string): Promise<string> {
@@ -112,8 +112,13 @@ async function writeUntilFailure(from: string, first: number): Promise<number[]>
   return (await execInClient(from, loop, ALLOWED)).trim().split("\n").map(Number);
 }
 
+/** With MySQL's image in this directory the sample runs MySQL, in a cluster of its own, and else MariaDB. */
+const { LAB_IMAGES: images } = process.env;
+
 describe("mysql", () => {
-  withCluster(WITH_SERVICES);
+  withCluster(
+    images ? { ...STACKED, without: ["metrics", "monitoring", "logs", "backup"], images } : WITH_SERVICES,
+  );
 
   before(async () => {
     // An earlier test may just have drained a worker.
@@ -122,6 +127,7 @@ describe("mysql", () => {
     const image = await kubectl(
       ...["-n", "mysql", "get", "pod", "mysql-0", "-o", "jsonpath={.spec.containers[0].image}"],
     );
+    progress.say(`the servers run ${await onServer("mysql-0", "SELECT VERSION()")}`);
     const nodes = await Promise.all(SERVERS.map(nodeOf));
     await createNamespace(ALLOWED, { "ha-kubernetes/mysql-client": "true" });
     await createNamespace(FORBIDDEN);
@@ -166,7 +172,7 @@ describe("mysql", () => {
         assert.equal((await onServer(server, "SELECT n FROM app.numbers")).trim(), "1"),
       );
     assert.equal(
-      (await onServer("mysql-0", "SHOW STATUS LIKE 'rpl_semi_sync_master_clients'")).trim().split("\t")[1],
+      (await onServer("mysql-0", "SHOW STATUS LIKE 'rpl_semi_sync_%_clients'")).trim().split("\t")[1],
       "2",
     );
   });
