@@ -1,6 +1,7 @@
 import { rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
+import { ADVISED_CALICO, DEFAULT_VERSIONS } from "../components/spec/programVersions";
 import { messageOf } from "../ha/shared/errors";
 import { down as removeHosts } from "./hosts/hosts";
 import { haCommand } from "./hostCommands";
@@ -42,6 +43,12 @@ program
       "--programs <how>",
       "the lab's binaries and images; default: download if upstream answers",
     ).choices(["download", "compile"]),
+  )
+  .addOption(
+    new Option("--calico <version>", "a later one upgrades the present cluster").choices([
+      DEFAULT_VERSIONS.calico,
+      ADVISED_CALICO,
+    ]),
   )
   .option("--ssh-network", "reach the hosts by ssh over a second network only")
   .option("--vm <host...>", "boot these hosts as virtual machines: w1 has Debian 12, w1:13 Debian 13")

@@ -1,5 +1,6 @@
 import type { Cni, ProfileName, Role, Topology } from "../components/spec/types";
 import { PROFILES } from "../components/spec/profiles";
+import { DEFAULT_KUBERNETES_VERSION, versionsOfPatch, type Versions } from "../components/spec/versions";
 
 /** Parts that are built after the core: a cluster with volumes, DNS and metrics is usable without them. */
 export const SERVICES = ["monitoring", "logs", "backup", "samples"] as const;
@@ -31,6 +32,8 @@ export interface Shape {
   readonly kubernetes?: string | undefined;
   /** Pod network; kube-router by default, whose image the lab can build. */
   readonly cni?: Cni;
+  /** Version of Calico; the package's default by default. */
+  readonly calico?: string;
   /** Where hosts get binaries and images: the lab's bundle by default, or a server that stands in for upstream. */
   readonly source?: "bundle" | "upstream";
   /** Whether the lab takes upstream's releases, or compiles its programs, as it does by default. */
@@ -66,6 +69,13 @@ export const WITH_SPARES: Shape = { ...DEFAULT_SHAPE, etcd: 4, masters: 4, worke
 /** The shape's profile, or else the smallest with dedicated hosts that allows its number of workers. */
 export function profileOf({ profile, workers }: Pick<Shape, "profile" | "workers">): ProfileName {
   return profile ?? (workers <= PROFILES.small.workers.max ? "small" : "medium");
+}
+
+/** The versions that a new cluster of this shape gets. */
+export function versionsOf({ kubernetes = DEFAULT_KUBERNETES_VERSION, calico }: Shape): Versions {
+  const versions = versionsOfPatch(kubernetes);
+  if (!versions) throw new Error(`Kubernetes ${kubernetes} is not supported. Next: npm run lab -- up --help`);
+  return { ...versions, ...(calico !== undefined && { calico }) };
 }
 
 /** A host of the lab's cluster; its address is as in the documentation's examples. */

@@ -5,9 +5,8 @@ import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { chartOf } from "../components/charts/charts";
 import { cniImages } from "../components/spec/artifacts";
-import { DEFAULT_KUBERNETES_VERSION, versionsFor } from "../components/spec/versions";
 import type { Lab } from "./lab";
-import type { Shape } from "./labHosts";
+import { versionsOf, type Shape } from "./labHosts";
 import { run } from "./run";
 
 /** An image archive, as `docker save` writes it, and the images in it. */
@@ -17,17 +16,17 @@ export interface Archive {
 }
 
 /** Lists the image archives that the user brings; throws if they or the charts are not all that the shape needs. */
-export async function checkOwnFiles({ cni, images, charts, programs }: Shape): Promise<Archive[]> {
+export async function checkOwnFiles(shape: Shape): Promise<Archive[]> {
+  const { cni, images, charts, programs } = shape;
   for (const [flag, directory] of Object.entries({ images, charts }))
     if (directory !== undefined && !statSync(directory, { throwIfNoEntry: false })?.isDirectory())
       throw new Error(`--${flag} ${directory} is no directory`);
   const archives = images === undefined ? [] : await archivesIn(images);
   if (cni !== "calico") return archives;
   const brought = archives.flatMap((archive) => archive.images);
-  const versions = versionsFor(DEFAULT_KUBERNETES_VERSION);
-  if (!versions) throw new Error(`versions.ts lacks Kubernetes ${DEFAULT_KUBERNETES_VERSION}`);
+  const versions = versionsOf(shape);
   const missing = cniImages(cni, versions).filter((image) => !brought.includes(image));
-  const chart = chartOf("tigera-operator").file;
+  const chart = chartOf("tigera-operator", versions.calico).file;
   const problems = [
     ...(missing.length > 0 && programs !== "download"
       ? [
@@ -35,7 +34,9 @@ export async function checkOwnFiles({ cni, images, charts, programs }: Shape): P
         ]
       : []),
     ...(charts === undefined || !existsSync(join(charts, chart))
-      ? [`--charts DIR needs the file ${chart}. Next: npm run charts, and --charts charts`]
+      ? [
+          `--charts DIR needs the file ${chart}. Next: npm run charts -- tigera-operator@${versions.calico}, and --charts charts`,
+        ]
       : []),
   ];
   if (problems.length > 0)

@@ -45,6 +45,7 @@ export async function writeStackConfig(lab: Lab, shape: Shape, bundle: string, f
     profile: profileOf(shape),
     topology: shape.topology,
     ...(shape.kubernetes !== undefined && { kubernetesVersion: shape.kubernetes }),
+    ...(shape.calico !== undefined && { versions: { calico: shape.calico } }),
     endpoint: { address: "192.168.10.100", dnsName: "k8s-api.example.com" },
     ssh: { user: "root", privateKey: SSH_KEY },
     // Calico runs with the package's defaults. kube-router's default needs IP-in-IP, which the machine's kernel may lack.

@@ -4,6 +4,7 @@ import { chartFor, helmRelease, usableChart, type ChartFile } from "../charts";
 import { privilegedNamespace } from "../objects/namespace";
 import type { ClusterSpec } from "../spec/types";
 import { calicoBgpObjects } from "./bgp";
+import { calicoCrds } from "./calicoCrds";
 import { calicoValues } from "./calicoValues";
 
 /** Namespace of the operator, which upstream's chart expects. The operator installs Calico itself into calico-system. */
@@ -27,11 +28,16 @@ export function calico(
     "the operator runs on the host's network, because the pod network does not exist before the operator runs",
     opts,
   );
+  const crds = calicoCrds(
+    name,
+    { cluster, chart: file, namespace: NAMESPACE },
+    { ...opts, dependsOn: [namespace] },
+  );
   // The release is done before the network works: `ClusterChecks` tests the network at the end.
   const release = helmRelease(
     `${name}-calico`,
     { name: "calico", chart: file, namespace: NAMESPACE, values: calicoValues(cluster) },
-    { ...opts, dependsOn: [namespace] },
+    { ...opts, dependsOn: [namespace, ...crds] },
   );
   // Unlike the network itself, a peer that leaves the config is deleted.
   const peering = { ...opts, dependsOn: [release], retainOnDelete: false };

@@ -13,16 +13,22 @@ export const DEFAULT_VERSIONS = {
   kubeRouter: "2.1.0",
 } as const;
 
+/**
+ * The Calico that upstream tests with the default Kubernetes, for new configs to name. It is not the default, as the charts and bundles of
+ * programs that name no version lack it.
+ */
+export const ADVISED_CALICO = "3.32.1";
+
 /** A program whose version does not follow from that of Kubernetes. */
 export type OwnProgram = keyof typeof DEFAULT_VERSIONS;
 
-/** Beginnings of the versions that read the files which the package writes. From 3.32 on, Calico needs a second chart. */
+/** Beginnings of the versions that read the files which the package writes. */
 const SUPPORTED: Record<OwnProgram, readonly string[]> = {
   etcd: ["3.6.", "3.7."],
   containerd: ["2."],
   runc: ["1."],
   cniPlugins: ["1."],
-  calico: ["3.31."],
+  calico: ["3.31.", "3.32."],
   kubeRouter: ["2."],
 };
 

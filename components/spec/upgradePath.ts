@@ -14,11 +14,12 @@ type Cluster = Pick<ClusterSpec, "versions" | "hosts" | "lostHosts">;
  */
 const ETCD_FLOORS: Partial<Record<string, string>> = { "3.7": "3.6.11" };
 
-/** Programs whose publishers support only steps of one minor version, and none back; each with its key in the config. */
+/** Programs that take only steps of one minor version, and none back; each with its key in the config. */
 const STEPWISE = {
   kubernetes: "kubernetesVersion",
   etcd: "versions.etcd",
   containerd: "versions.containerd",
+  calico: "versions.calico",
 } as const;
 
 /** Versions of a running cluster, as far as they are recorded. */

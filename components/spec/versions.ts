@@ -38,7 +38,7 @@ const BY_MINOR: Partial<Record<string, Pick<Versions, "coredns" | "pause">>> = {
 };
 
 /** The operator that each Calico release is installed by (calico's manifests/tigera-operator.yaml at that tag). */
-const TIGERA_OPERATOR: Partial<Record<string, string>> = { "3.31.7": "1.40.15" };
+const TIGERA_OPERATOR: Partial<Record<string, string>> = { "3.31.7": "1.40.15", "3.32.1": "1.42.3" };
 
 /** Exact versions of everything that goes with one Kubernetes version; undefined if this release does not know that. */
 export function versionsFor(kubernetes: string): Versions | undefined {

@@ -137,7 +137,7 @@ function nextSteps({ spec }: Written, { identity, stack, configFile }: InitOptio
     ...(identity === undefined
       ? []
       : [`pulumi config set${selection} --secret ha-kubernetes:${KEY_SECRET} <${shellQuote(identity)}`]),
-    ...(spec.network.cni === "calico" ? ["ha charts tigera-operator"] : []),
+    ...(spec.network.cni === "calico" ? [`ha charts tigera-operator@${spec.versions.calico}`] : []),
     `ha${selection} check`,
     `pulumi up${selection}`,
   ]

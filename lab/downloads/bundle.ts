@@ -3,9 +3,8 @@ import { link, mkdir, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { artifactManifest, pinnedSum, type BinaryArtifact } from "../../components/spec/artifacts";
 import { parseServices } from "../../components/spec/parse";
-import { DEFAULT_KUBERNETES_VERSION, versionsOfPatch } from "../../components/spec/versions";
 import type { Progress } from "../../ha/shared/progress";
-import { profileOf, type Shape } from "../labHosts";
+import { profileOf, versionsOf, type Shape } from "../labHosts";
 import { sha256Of } from "../ownFiles";
 import { addOnsOf } from "../stackConfig";
 import { cached, downloadFile, pullImage } from "./files";
@@ -18,12 +17,10 @@ export interface Downloads {
 
 /** What the package lists for the hosts of this shape, without the images that the user brings. */
 export function downloadsOf(shape: Shape, brought: readonly string[]): Downloads {
-  const { kubernetes = DEFAULT_KUBERNETES_VERSION, cni = "kube-router", topology } = shape;
-  const versions = versionsOfPatch(kubernetes);
-  if (!versions) throw new Error(`Kubernetes ${kubernetes} is not supported. Next: npm run lab -- up --help`);
+  const { cni = "kube-router", topology } = shape;
   const { binaries, images } = artifactManifest({
     ...parseServices({ name: "lab", profile: profileOf(shape), ...addOnsOf(shape, brought) }),
-    versions,
+    versions: versionsOf(shape),
     architecture: "amd64",
     artifacts: { kind: "bundle" },
     topology,

@@ -1,6 +1,7 @@
 import { strict as assert } from "node:assert";
+import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as kubernetes from "@pulumi/kubernetes";
@@ -158,6 +159,30 @@ describe("Network with Calico", () => {
     path = join(folder, "chart.tgz");
   });
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+  for (const [calico, operator] of [
+    ["3.32.1", "v1.42.3"],
+    ["3.32.9", "v1.42.99"],
+  ] as const)
+    it(`lets the operator ${operator} create the definitions that the chart of ${calico} lacks`, async () => {
+      await mock(false);
+      mkdirSync(join(folder, "tigera-operator"));
+      writeFileSync(join(folder, "tigera-operator/values.yaml"), `tigeraOperator: {version: ${operator}}`);
+      execFileSync("tar", ["-czf", path, "-C", folder, "tigera-operator"]);
+      const sha256 = createHash("sha256").update(readFileSync(path)).digest("hex");
+      const spec = cluster("calico");
+      const resources = await build({
+        cluster: { ...spec, versions: { ...spec.versions, calico } },
+        calicoChart: { path, sha256 },
+      });
+      const [job, release] = [...resources.values()].slice(-2);
+      assert.deepEqual(
+        [job?.type, release?.type],
+        ["kubernetes:batch/v1:Job", "kubernetes:helm.sh/v3:Release"],
+      );
+      const { hostNetwork, containers } = (job!.inputs as DaemonSet).spec.template.spec;
+      assert.deepEqual([hostNetwork, containers[0]?.image], [true, `quay.io/tigera/operator:${operator}`]);
+    });
 
   it("makes the operator's namespace, and a release of the verified chart", async () => {
     await mock(false);

@@ -1,3 +1,4 @@
+import { ADVISED_CALICO } from "../../../components/spec/programVersions";
 import { showValue } from "../../../components/spec/problems";
 import type { Setting } from "../site";
 
@@ -35,8 +36,10 @@ export class Carried {
 
   /** Takes the pod network. Any other than Calico becomes kube-router, with which whole clusters are tested. */
   takeCni(from: string, name: string | undefined): void {
-    if (name === "calico") this.take(from, "network.cni", name);
-    else if (name !== undefined && !/^kube-?router$/.test(name))
+    if (name === "calico") {
+      this.take(from, "network.cni", name);
+      this.take(from, "versions.calico", ADVISED_CALICO);
+    } else if (name !== undefined && !/^kube-?router$/.test(name))
       this.leave(
         from,
         `${name} becomes kube-router; to install your own pod network, write network.cni: none`,

@@ -23,7 +23,7 @@ describe("another version in the config of a running cluster", () => {
     [kubernetes("1.35.8"), kubernetes("1.36.0")],
     [kubernetes("1.36.4"), kubernetes("1.36.3")],
     [etcd("3.6.11"), etcd("3.7.0")],
-    [{}, { versions: { containerd: "2.4.0", kubeRouter: "2.6.1" } }],
+    [{}, { versions: { containerd: "2.4.0", kubeRouter: "2.6.1", calico: "3.32.1" } }],
   ] as const)
     it(`is taken: ${JSON.stringify(to)}`, () => assert.equal(refusalOf(from, to), ""));
 
@@ -32,6 +32,12 @@ describe("another version in the config of a running cluster", () => {
     ["is a downgrade", kubernetes("1.36.4"), kubernetes("1.35.8"), /downgrade[^]*write "1.36.4" again/],
     ["is below etcd's floor", etcd("3.6.8"), etcd("3.7.0"), /at 3.6.11 or later[^]*write "3.6.11"/],
     ["is a downgrade of etcd", etcd("3.7.1"), etcd("3.6.14"), /versions.etcd: .*downgrade/],
+    [
+      "is a downgrade of Calico",
+      { versions: { calico: "3.32.1" } },
+      { versions: { calico: "3.31.7" } },
+      /versions.calico: .*downgrade/,
+    ],
     ["skips one of containerd", {}, { versions: { containerd: "2.5.0" } }, /skips[^]*2.4.x/],
     ["is not supported", {}, etcd("3.8.0"), /3.6.x or 3.7.x/],
   ] as const)

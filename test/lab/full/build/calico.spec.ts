@@ -1,4 +1,5 @@
 import { strict as assert } from "node:assert";
+import { ADVISED_CALICO, DEFAULT_VERSIONS } from "../../../../components/spec/programVersions";
 import * as hosts from "../../../../lab/hosts/hosts";
 import { SERVICES } from "../../../../lab/labHosts";
 import { openSample } from "../../../../lab/probes/sample";
@@ -27,7 +28,14 @@ import { eventually } from "../../support/timeouts";
 import { assertVersion, configureVersion } from "../../support/upgrade";
 
 const { LAB_IMAGES: images = "", LAB_CHARTS: charts = "" } = process.env;
-const SHAPE = { ...COMPACT_WITH_SERVICES, workers: 1, cni: "calico", images, charts } as const;
+const SHAPE = {
+  ...COMPACT_WITH_SERVICES,
+  workers: 1,
+  cni: "calico",
+  calico: ADVISED_CALICO,
+  images,
+  charts,
+} as const;
 
 /** By default Calico tunnels only between subnets, and the lab has one. */
 const alwaysTunnel = () =>
@@ -39,7 +47,10 @@ const blockOwners = () => kubectl("get", "ipamblocks", "-o", "jsonpath={.items[*
 describe("a cluster with Calico", () => {
   before(function () {
     if (!images || !charts)
-      pend(this, "needs Calico's image archives in LAB_IMAGES and its chart in LAB_CHARTS");
+      pend(
+        this,
+        "needs the image archives of both versions of Calico in LAB_IMAGES, and their charts in LAB_CHARTS",
+      );
   });
   withNewHosts(SHAPE);
 
@@ -63,9 +74,9 @@ describe("a cluster with Calico", () => {
 
   it("leaves the hosts like new when it is destroyed", () => destroyAndCheck());
 
-  it("is built again on these hosts, with tunnels between all nodes", async () => {
+  it("is built again on these hosts, with the default version, and tunnels between all nodes", async () => {
     const without = ["storage", ...SERVICES.filter((part) => part !== "samples")] as const;
-    await prepare(lab, { without, onlyWebApp: true }, progress);
+    await prepare(lab, { without, onlyWebApp: true, calico: DEFAULT_VERSIONS.calico }, progress);
     await alwaysTunnel();
     assertChecksPassed(await up());
     await saveKubeconfig();
@@ -89,6 +100,22 @@ describe("a cluster with Calico", () => {
     assert.match(await runOn(node, `ip route get ${pod}`), /dev vxlan\.calico/);
     assert((await received()) > before);
     await remove();
+  });
+
+  it("loses no request while Calico is upgraded", async () => {
+    await prepare(lab, { onlyWebApp: true, calico: ADVISED_CALICO }, progress);
+    await alwaysTunnel();
+    await withClients(async () => assertChecksPassed(await up()));
+    const running = await kubectl(
+      "get",
+      "pods",
+      "-A",
+      "-l",
+      "k8s-app=calico-node",
+      "-o",
+      "jsonpath={.items[*].spec.containers[0].image}",
+    );
+    assert.deepEqual([...new Set(running.split(" "))], [`quay.io/calico/node:v${ADVISED_CALICO}`]);
   });
 
   it("loses no request while a node reboots", async () => {

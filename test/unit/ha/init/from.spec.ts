@@ -63,6 +63,7 @@ describe("ha init --from", () => {
       serviceCidr: "10.233.0.0/18",
       dnsDomain: "corp.local",
     });
+    assert.deepEqual(config["versions"], { calico: "3.32.1" });
     assert.deepEqual(config["proxy"], { url: "http://proxy.corp.example:3128", noProxy: [".corp.example"] });
     assert.deepEqual(config["registries"], { "docker.io": { mirror: "https://harbor.corp.example/v2/hub" } });
     assert.deepEqual(config["controlPlane"], {
