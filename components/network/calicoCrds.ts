@@ -12,7 +12,8 @@ import type { ClusterSpec } from "../spec/types";
 import { minorOf } from "../spec/versionNumbers";
 import { tigeraOperatorImage } from "../spec/versions";
 
-const NAME = "calico-crds";
+/** The operator has a ClusterRole of its own that is called calico-crds. */
+const NAME = "ha-kubernetes-calico-crds";
 
 const RULES: types.input.rbac.v1.PolicyRule[] = [
   { apiGroups: ["apiextensions.k8s.io"], resources: ["customresourcedefinitions"], verbs: ["create"] },
@@ -45,14 +46,14 @@ export function calicoCrds(
 ): pulumi.Resource[] {
   if (minorOf(cluster.versions.calico) === "3.31") return [];
   const metadata = { name: NAME, namespace, labels: { "app.kubernetes.io/name": NAME } };
-  const account = clusterAccount(`${name}-${NAME}`, metadata, RULES, opts);
+  const account = clusterAccount(`${name}-calico-crds`, metadata, RULES, opts);
   const pod = podOf(cluster, operatorImage(cluster.versions.calico, chart));
   const annotations = {
     ...policyExceptions({ "no-host-namespace": "the pod network does not exist yet" }),
     "pulumi.com/timeoutSeconds": String(300 * (cluster.timeoutFactor ?? 1)),
   };
   const job = new kubernetes.batch.v1.Job(
-    `${name}-${NAME}`,
+    `${name}-calico-crds`,
     {
       // A Job can't be changed, and one that has given up would fail every later `up`.
       metadata: { ...metadata, name: `${NAME}-${fingerprint(pod)}`, annotations },

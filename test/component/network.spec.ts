@@ -180,6 +180,12 @@ describe("Network with Calico", () => {
         [job?.type, release?.type],
         ["kubernetes:batch/v1:Job", "kubernetes:helm.sh/v3:Release"],
       );
+      const role = [...resources.values()].find(({ type }) => type.endsWith(":ClusterRole"));
+      assert.doesNotMatch(
+        (role!.inputs as { metadata: { name: string } }).metadata.name,
+        /^(calico|tigera)-/,
+        "a name like those of the operator's roles",
+      );
       const { hostNetwork, containers } = (job!.inputs as DaemonSet).spec.template.spec;
       assert.deepEqual([hostNetwork, containers[0]?.image], [true, `quay.io/tigera/operator:${operator}`]);
     });

@@ -122,13 +122,6 @@ describe("a cluster with Calico", () => {
     await withClients(async () => assert.equal((await ha("reboot", "m2")).code, 0));
   });
 
-  it("loses no request while Kubernetes is upgraded", async () => {
-    await configureVersion("1.37.2");
-    await alwaysTunnel();
-    await withClients(async () => assertChecksPassed(await up()));
-    await assertVersion("1.37.2");
-  });
-
   it("replaces a dead worker, and frees its addresses", async () => {
     assert.match(await blockOwners(), /host:w1/);
     await hosts.kill(lab, "w1");
@@ -155,6 +148,13 @@ describe("a cluster with Calico", () => {
       ["w1"],
     );
     await assertWiped("w2");
+  });
+
+  it("loses no request while Kubernetes is upgraded", async () => {
+    await configureVersion("1.37.2");
+    await alwaysTunnel();
+    await withClients(async () => assertChecksPassed(await up()));
+    await assertVersion("1.37.2");
     await removeAll();
   });
 });
