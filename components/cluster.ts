@@ -7,6 +7,7 @@ import type { HaClusterArgs } from "./clusterArgs";
 import { clusterHosts } from "./clusterHosts";
 import { clusterServices } from "./clusterServices";
 import { nodeLabelsMap } from "./controlplane/nodeLabels";
+import { needsCrdsJob } from "./network/calicoCrds";
 import { Network } from "./network";
 import { planSummary } from "./planSummary";
 import { controlPlaneWorks } from "./spec/hosts/roles";
@@ -65,8 +66,8 @@ export class HaCluster extends pulumi.ComponentResource {
     const network = new Network(
       `${name}-network`,
       { cluster, calicoChart },
-      // Only the objects for BGP are not retained on deletion.
-      cluster.network.bgp ? inCluster : { ...child, provider: this.provider },
+      // Only the objects for BGP and Calico's Job are not retained on deletion.
+      cluster.network.bgp || needsCrdsJob(cluster) ? inCluster : { ...child, provider: this.provider },
     );
     // The oldest master of a new cluster is the first one, and the others may still be joining. Those that run add-ons are waited for, or
     // all replicas would start on the first.

@@ -18,11 +18,18 @@ export async function choosePrograms(
   wanted: Partial<Shape>,
   present?: Shape,
 ): Promise<Required<Shape>["programs"]> {
+  const pinned = process.arch === "x64";
+  if (wanted.programs === "download" && !pinned)
+    throw new Error(
+      "the lab downloads only for amd64. Next: install Go, and npm run lab -- up --programs compile",
+    );
   const programs =
-    wanted.programs ?? present?.programs ?? (!present && (await upstreamAnswers()) ? "download" : "compile");
+    wanted.programs ??
+    present?.programs ??
+    (!present && pinned && (await upstreamAnswers()) ? "download" : "compile");
   if (programs === "compile" && (await outcomeOf("bash", ["-c", "command -v go"])).code !== 0)
     throw new Error(
-      "the lab has to compile its programs, but this machine has no Go. Next: install Go 1.21 or later; or, with internet: npm run lab -- up --programs download",
+      "the lab has to compile its programs, but this machine has no Go. Next: install Go 1.21 or later; or, on amd64 with internet: npm run lab -- up --programs download",
     );
   return programs;
 }

@@ -5,7 +5,6 @@ import type * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
 import type { VerifiedChart } from "../charts";
 import { clusterAccount } from "../objects/account";
-import { fingerprint } from "../objects/fingerprint";
 import { NOBODY, RESTRICTED } from "../objects/pods";
 import { policyExceptions } from "../objects/policyExceptions";
 import type { ClusterSpec } from "../spec/types";
@@ -33,6 +32,11 @@ const TAINTS = [
   "node.kubernetes.io/network-unavailable",
 ];
 
+/** Whether the cluster has the Job of {@link calicoCrds}. */
+export function needsCrdsJob({ network, versions }: ClusterSpec): boolean {
+  return network.cni === "calico" && minorOf(versions.calico) !== "3.31";
+}
+
 /**
  * Lets the operator create the custom resource definitions, which Calico's chart needs, and from 3.32 on no longer brings. Upstream's second
  * chart is not meant to be a Helm release, and could not take over those of a cluster with 3.31.
@@ -44,7 +48,7 @@ export function calicoCrds(
   { cluster, chart, namespace }: { cluster: ClusterSpec; chart: VerifiedChart; namespace: string },
   opts: pulumi.CustomResourceOptions,
 ): pulumi.Resource[] {
-  if (minorOf(cluster.versions.calico) === "3.31") return [];
+  if (!needsCrdsJob(cluster)) return [];
   const metadata = { name: NAME, namespace, labels: { "app.kubernetes.io/name": NAME } };
   const account = clusterAccount(`${name}-calico-crds`, metadata, RULES, opts);
   const pod = podOf(cluster, operatorImage(cluster.versions.calico, chart));
@@ -55,11 +59,12 @@ export function calicoCrds(
   const job = new kubernetes.batch.v1.Job(
     `${name}-calico-crds`,
     {
-      // A Job can't be changed, and one that has given up would fail every later `up`.
-      metadata: { ...metadata, name: `${NAME}-${fingerprint(pod)}`, annotations },
+      metadata: { ...metadata, annotations },
+      // A Job that has given up would fail every later `up`.
       spec: { backoffLimit: 1_000_000, template: { metadata: { labels: metadata.labels }, spec: pod } },
     },
-    { ...opts, dependsOn: account },
+    // A pod whose image is missing must be gone before the checks of the next version.
+    { ...opts, dependsOn: account, retainOnDelete: false, deleteBeforeReplace: true },
   );
   return [job];
 }

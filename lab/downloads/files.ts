@@ -9,14 +9,13 @@ import { run } from "../run";
 /** curl retries only what may pass: timeouts, 429 and 5xx. A download that stalls for a minute is a timeout. */
 const CURL = ["-fsSL", "--retry", "6", "--connect-timeout", "20", "--speed-time", "60"];
 
-/** Whether this machine can download upstream's releases, and run those that the lab pins. */
+/** Whether this machine can download upstream's releases. */
 export async function upstreamAnswers(): Promise<boolean> {
-  if (process.arch !== "x64") return false;
   const url = `https://dl.k8s.io/release/v${DEFAULT_KUBERNETES_VERSION}/bin/linux/amd64/kubectl`;
   // curl knows the machine's proxy, but the lab may not have installed it yet.
   const answer = existsSync("/usr/bin/curl")
-    ? run("curl", ["-fsILm", "5", url]).then(() => true)
-    : fetch(url, { method: "HEAD", signal: AbortSignal.timeout(5000) }).then(({ ok }) => ok);
+    ? run("curl", ["-fsILm", "15", url]).then(() => true)
+    : fetch(url, { method: "HEAD", signal: AbortSignal.timeout(15_000) }).then(({ ok }) => ok);
   return answer.catch(() => false);
 }
 

@@ -16,7 +16,8 @@ export interface Installed extends PluginId<string> {
 
 const DOWNLOADS = "https://get.pulumi.com/releases/plugins";
 const PROBE_SECONDS = 5;
-const INSTALL_MS = 180_000;
+/** The lab's other downloads share the line. */
+const INSTALL_MS = 1_800_000;
 
 /**
  * Installs all plugins and tells which kind each is.

@@ -2,8 +2,9 @@ import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { mkdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { FORMAT } from "../../../components/spec/record/record";
 import * as hosts from "../../../lab/hosts/hosts";
-import { hostsOf, type Shape } from "../../../lab/labHosts";
+import { hostsOf, versionsOf, type Shape } from "../../../lab/labHosts";
 import { run } from "../../../lab/run";
 import { prepare } from "../../../lab/up";
 import { beforeWithoutTimeout, newHosts, removeAll, STACK_FILES } from "./cluster";
@@ -19,14 +20,23 @@ export function withSavedCluster(shape: Shape): void {
   const copy = join(
     lab.dir,
     "saved",
-    createHash("sha256").update(JSON.stringify(shape)).digest("hex").slice(0, 12),
+    createHash("sha256")
+      .update(JSON.stringify([shape, versionsOf(shape), FORMAT]))
+      .digest("hex")
+      .slice(0, 12),
   );
   beforeWithoutTimeout(async () => {
     if (!existsSync(copy)) {
       await progress.stage("a new cluster", () => build(shape));
       await progress.stage("its copy", () => save(shape, copy));
     }
-    await progress.stage("a cluster from its copy", () => boot(shape, copy));
+    await progress
+      .stage("a cluster from its copy", () => boot(shape, copy))
+      .catch(async (error: unknown) => {
+        // It would fail every later suite too.
+        await rm(copy, { recursive: true });
+        throw error;
+      });
   });
 }
 

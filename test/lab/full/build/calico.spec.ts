@@ -8,7 +8,7 @@ import { pend } from "../../../unit/support/programs";
 import { assertChecksPassed } from "../../support/checks";
 import { createClients, execInClient } from "../../support/client";
 import { inSample, withClients } from "../../support/clients";
-import { COMPACT_WITH_SERVICES, removeAll, withNewHosts } from "../../support/cluster";
+import { COMPACT_WITH_SERVICES, withNewHosts } from "../../support/cluster";
 import { destroyAndCheck } from "../../support/destroy";
 import { assertNothingBroken, ha } from "../../support/ha";
 import { assertWiped } from "../../support/hostAssertions";
@@ -155,6 +155,5 @@ describe("a cluster with Calico", () => {
     await alwaysTunnel();
     await withClients(async () => assertChecksPassed(await up()));
     await assertVersion("1.37.2");
-    await removeAll();
   });
 });
