@@ -2,9 +2,9 @@ import { strict as assert } from "node:assert";
 import { withWebApp, type Shape } from "../../../lab/labHosts";
 import * as probes from "../../../lab/probes/clients";
 import { closeSample, openSample, SAMPLE } from "../../../lab/probes/sample";
+import { withCluster } from "./cluster";
 import { kubectl } from "./kubectl";
 import { failingUp, lab, progress } from "./lab";
-import { withSavedCluster } from "./savedCluster";
 
 /** Address of w1, at which clients call the Service while masters change. */
 export const WORKER = "192.168.10.111";
@@ -14,7 +14,7 @@ const RATE = 5;
 
 /** Brings up a cluster of this shape with the sample web-app before the tests of a suite, and opens the sample to the clients. */
 export function withSampleCluster(shape: Shape): void {
-  withSavedCluster(withWebApp(shape));
+  withCluster(withWebApp(shape));
   before(() => openSample(lab));
   after(() => closeSample(lab));
 }

@@ -69,14 +69,19 @@ export async function newHosts(shape: Shape): Promise<void> {
   await prepare(lab, shape, progress);
 }
 
-/** The files of the lab's directory that belong to one cluster. */
-export const STACK_FILES = ["state", "Pulumi.lab.yaml", "passphrase", "lab.json", "kubeconfig"];
-
 /** Removes the hosts, the state and the config. The ssh keys and plugins stay. */
 export async function removeAll(): Promise<void> {
   await endEngine();
   await hosts.down(lab);
-  for (const name of [...STACK_FILES, "bundle-server", "charts"])
+  for (const name of [
+    "state",
+    "Pulumi.lab.yaml",
+    "passphrase",
+    "lab.json",
+    "kubeconfig",
+    "bundle-server",
+    "charts",
+  ])
     await rm(join(lab.dir, name), { recursive: true, force: true });
 }
 
