@@ -7,7 +7,6 @@ import type { HaClusterArgs } from "./clusterArgs";
 import { clusterHosts } from "./clusterHosts";
 import { clusterServices } from "./clusterServices";
 import { nodeLabelsMap } from "./controlplane/nodeLabels";
-import { needsCrdsJob } from "./network/calicoCrds";
 import { Network } from "./network";
 import { planSummary } from "./planSummary";
 import { controlPlaneWorks } from "./spec/hosts/roles";
@@ -63,12 +62,7 @@ export class HaCluster extends pulumi.ComponentResource {
     // `destroy` wipes the hosts, so it need not delete each object through the API before.
     const inCluster = { ...child, provider: this.provider, deletedWith: this.provider };
     const labels = nodeLabelsMap(name, cluster, inCluster);
-    const network = new Network(
-      `${name}-network`,
-      { cluster, calicoChart },
-      // Only the objects for BGP and Calico's Job are not retained on deletion.
-      cluster.network.bgp || needsCrdsJob(cluster) ? inCluster : { ...child, provider: this.provider },
-    );
+    const network = new Network(`${name}-network`, { cluster, calicoChart }, inCluster);
     // The oldest master of a new cluster is the first one, and the others may still be joining. Those that run add-ons are waited for, or
     // all replicas would start on the first.
     const masters = cluster.living || controlPlaneWorks(cluster) ? controlPlane.ready : controlPlane.api;

@@ -7,6 +7,7 @@ import type { VerifiedChart } from "../charts";
 import { clusterAccount } from "../objects/account";
 import { NOBODY, RESTRICTED } from "../objects/pods";
 import { policyExceptions } from "../objects/policyExceptions";
+import { timeoutOf } from "../spec/timeoutFactor";
 import type { ClusterSpec } from "../spec/types";
 import { minorOf } from "../spec/versionNumbers";
 import { tigeraOperatorImage } from "../spec/versions";
@@ -32,11 +33,6 @@ const TAINTS = [
   "node.kubernetes.io/network-unavailable",
 ];
 
-/** Whether the cluster has the Job of {@link calicoCrds}. */
-export function needsCrdsJob({ network, versions }: ClusterSpec): boolean {
-  return network.cni === "calico" && minorOf(versions.calico) !== "3.31";
-}
-
 /**
  * Lets the operator create the custom resource definitions, which Calico's chart needs, and from 3.32 on no longer brings. Upstream's second
  * chart is not meant to be a Helm release, and could not take over those of a cluster with 3.31.
@@ -48,13 +44,13 @@ export function calicoCrds(
   { cluster, chart, namespace }: { cluster: ClusterSpec; chart: VerifiedChart; namespace: string },
   opts: pulumi.CustomResourceOptions,
 ): pulumi.Resource[] {
-  if (!needsCrdsJob(cluster)) return [];
+  if (minorOf(cluster.versions.calico) === "3.31") return [];
   const metadata = { name: NAME, namespace, labels: { "app.kubernetes.io/name": NAME } };
   const account = clusterAccount(`${name}-calico-crds`, metadata, RULES, opts);
   const pod = podOf(cluster, operatorImage(cluster.versions.calico, chart));
   const annotations = {
     ...policyExceptions({ "no-host-namespace": "the pod network does not exist yet" }),
-    "pulumi.com/timeoutSeconds": String(300 * (cluster.timeoutFactor ?? 1)),
+    "pulumi.com/timeoutSeconds": String(timeoutOf(cluster, 300)),
   };
   const job = new kubernetes.batch.v1.Job(
     `${name}-calico-crds`,
