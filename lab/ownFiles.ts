@@ -1,10 +1,11 @@
 import { createHash } from "node:crypto";
 import { createReadStream, existsSync, statSync } from "node:fs";
-import { copyFile, mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { copyFile, mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
-import { chartOf } from "../components/charts/charts";
+import { chartFor } from "../components/charts/charts";
 import { cniImages } from "../components/spec/artifacts";
+import { cached } from "../tools/cached";
 import type { Lab } from "./lab";
 import { versionsOf, type Shape } from "./labHosts";
 import { run } from "./run";
@@ -26,7 +27,7 @@ export async function checkOwnFiles(shape: Shape): Promise<Archive[]> {
   const brought = archives.flatMap((archive) => archive.images);
   const versions = versionsOf(shape);
   const missing = cniImages(cni, versions).filter((image) => !brought.includes(image));
-  const chart = chartOf("tigera-operator", versions.calico).file;
+  const chart = chartFor("tigera-operator", versions).file;
   const problems = [
     ...(missing.length > 0 && programs !== "download"
       ? [
@@ -85,20 +86,13 @@ export async function bundleWith(lab: Lab, bundle: string, archives: readonly Ar
     "bundles",
     createHash("sha256").update(manifest).digest("hex").slice(0, 12),
   );
-  if (existsSync(directory)) return directory;
-  const part = `${directory}.part-${lab.id}`;
-  await rm(part, { recursive: true, force: true });
-  await run("cp", ["-al", bundle, part]);
-  for (const { path, sum } of added) await copyFile(path, join(part, "images", `${sum}.tar`));
-  // The copy is a hard link to the first bundle's manifest.
-  await rm(join(part, "manifest.txt"));
-  await writeFile(join(part, "manifest.txt"), manifest);
-  await rename(part, directory).catch(async (error: unknown) => {
-    // Another lab has made the same bundle meanwhile.
-    if (!existsSync(directory)) throw error;
-    await rm(part, { recursive: true });
+  return cached(directory, async (part) => {
+    await run("cp", ["-al", bundle, part]);
+    for (const { path, sum } of added) await copyFile(path, join(part, "images", `${sum}.tar`));
+    // The copy is a hard link to the first bundle's manifest.
+    await rm(join(part, "manifest.txt"));
+    await writeFile(join(part, "manifest.txt"), manifest);
   });
-  return directory;
 }
 
 /** Directory from which the lab's stack reads its charts. */

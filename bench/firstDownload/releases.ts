@@ -1,7 +1,7 @@
 /** Packs what the lab has compiled as upstream publishes it. */
 import { mkdir } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { cached } from "../../lab/downloads/files";
+import { cached } from "../../tools/cached";
 import releases from "../../lab/downloads/releases.json";
 import type { Lab } from "../../lab/lab";
 import { run } from "../../lab/run";

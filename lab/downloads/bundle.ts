@@ -5,9 +5,10 @@ import { artifactManifest, pinnedSum, type BinaryArtifact } from "../../componen
 import { parseServices } from "../../components/spec/parse";
 import type { Progress } from "../../ha/shared/progress";
 import { profileOf, versionsOf, type Shape } from "../labHosts";
+import { cached } from "../../tools/cached";
 import { sha256Of } from "../ownFiles";
 import { addOnsOf } from "../stackConfig";
-import { cached, downloadFile, pullImage } from "./files";
+import { downloadFile, pullImage } from "./files";
 
 /** Binaries and images of upstream, each once. */
 export interface Downloads {

@@ -1,8 +1,9 @@
 /** Downloads into the cache that all checkouts share. */
 import { existsSync } from "node:fs";
-import { chmod, mkdir, mkdtemp, rename, rm } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { chmod, mkdir } from "node:fs/promises";
+import { join } from "node:path";
 import { DEFAULT_KUBERNETES_VERSION } from "../../components/spec/versions";
+import { cached } from "../../tools/cached";
 import { sha256Of } from "../ownFiles";
 import { run } from "../run";
 
@@ -17,23 +18,6 @@ export async function upstreamAnswers(): Promise<boolean> {
     ? run("curl", ["-fsILm", "15", url]).then(() => true)
     : fetch(url, { method: "HEAD", signal: AbortSignal.timeout(15_000) }).then(({ ok }) => ok);
   return answer.catch(() => false);
-}
-
-/** Gives `path`, which `make` writes under another name unless it exists: an interrupted run leaves nothing that counts as whole. */
-export async function cached(path: string, make: (part: string) => Promise<unknown>): Promise<string> {
-  if (existsSync(path)) return path;
-  await mkdir(dirname(path), { recursive: true });
-  const work = await mkdtemp(`${path}.part-`);
-  try {
-    await make(join(work, "part"));
-    await rename(join(work, "part"), path);
-  } catch (error) {
-    // Another lab may have been faster.
-    if (!existsSync(path)) throw error;
-  } finally {
-    await rm(work, { recursive: true, force: true });
-  }
-  return path;
 }
 
 /** Downloads a file and verifies it. Without a pinned checksum, that in the publisher's file URL.sha256 counts. */

@@ -1,9 +1,10 @@
 /** Builds the stand-ins: one file per plugin, because it starts in a fifth of the time that loading sources takes. */
 import { createHash } from "node:crypto";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { chmod, mkdir, mkdtemp, rename, rm, writeFile } from "node:fs/promises";
+import { readdirSync, readFileSync } from "node:fs";
+import { chmod, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { build } from "esbuild";
+import { cached } from "../cached";
 
 /** The plugins that have a stand-in. */
 const NAMES = ["command", "tls", "random"] as const;
@@ -39,12 +40,9 @@ export function pluginId<Name extends string>(name: Name): PluginId<Name> {
 }
 
 /** Builds a stand-in into the cache, unless it is there from the same sources; gives its folder. */
-export async function buildStandIn({ name, version }: PluginId, cache: string): Promise<string> {
+export function buildStandIn({ name, version }: PluginId, cache: string): Promise<string> {
   const folder = join(cache, "plugins", `${name}-${version}-${fingerprint()}`);
-  if (existsSync(folder)) return folder;
-  await mkdir(dirname(folder), { recursive: true });
-  const unfinished = await mkdtemp(`${folder}.`);
-  try {
+  return cached(folder, async (unfinished) => {
     await build({
       entryPoints: [join(HERE, name, "main.ts")],
       outfile: join(unfinished, "plugin.cjs"),
@@ -64,13 +62,7 @@ export async function buildStandIn({ name, version }: PluginId, cache: string): 
       join(unfinished, MARK),
       `a stand-in for pulumi-${name} ${version}, not the official plugin\n`,
     );
-    await rename(unfinished, folder);
-  } catch (error) {
-    await rm(unfinished, { recursive: true, force: true });
-    // Another build may have been faster.
-    if (!existsSync(folder)) throw error;
-  }
-  return folder;
+  });
 }
 
 /** Hash of everything that a stand-in is built from: its sources and the versions of the npm packages. */
