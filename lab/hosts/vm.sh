@@ -40,6 +40,8 @@ boot_vm() {
     # that their code is translated once, a clock that is no device, and no guards against faults of real CPUs.
     accelerator=(-accel 'tcg,thread=multi' -cpu Westmere)
     tuning="norandmaps nokaslr mitigations=off tsc=reliable tsc_early_khz=$(awk '/^cpu MHz/ { printf "%d", $4 * 1000; exit }' /proc/cpuinfo)"
+    # After each switch between processes the emulator looks their code up anew, so timers are coarse. Memory is cleared and collected less often.
+    tuning+=' highres=off preempt=none init_on_alloc=0 systemd.setenv=GOGC=400'
   fi
   address="$(<"$dir/address")"
   [[ -e $dir/disk.img ]] || make_disk "$dir/root"

@@ -1,0 +1,51 @@
+import { strict as assert } from "node:assert";
+import { COMPACT_SHAPE, PARTS } from "../../../../lab/labHosts";
+import { assertChecksPassed } from "../../support/checks";
+import { MASTERS, removeAll, withNewHosts } from "../../support/cluster";
+import { destroyAndCheck } from "../../support/destroy";
+import { ha } from "../../support/ha";
+import { assertHosts } from "../../support/hostAssertions";
+import { editConfig, runOn, saveKubeconfig, up } from "../../support/lab";
+
+const onVm = (command: string) => runOn("m3", command);
+
+for (const [debian, proxyMode] of [
+  ["12", "iptables"],
+  ["13", "nftables"],
+] as const) {
+  describe(`a virtual machine with Debian ${debian}, all three roles and kube-proxy in mode ${proxyMode}`, function () {
+    this.timeout(3_600_000);
+    withNewHosts({ ...COMPACT_SHAPE, without: PARTS, vm: [`m3:${debian}`] });
+    after(removeAll);
+
+    it("has cgroup v2, swap and a firewall", async () => {
+      assert.equal(await onVm(". /etc/os-release; echo $VERSION_ID"), debian);
+      assert.equal(await onVm("stat -fc %T /sys/fs/cgroup"), "cgroup2fs");
+      assert.match(await onVm("swapon"), /vdb/);
+      assert.match(await onVm("ufw status verbose"), /deny \(incoming\)/);
+    });
+
+    it("joins a cluster that passes its checks", async () => {
+      await editConfig((cluster) => Object.assign(cluster["network"] as object, { proxyMode }));
+      assertChecksPassed(await up());
+      await saveKubeconfig();
+      await assertHosts(new Set(MASTERS));
+      assert.equal(await onVm("curl -sS http://127.0.0.1:10249/proxyMode"), proxyMode);
+    });
+
+    it("comes back from `ha reboot`, without swap", async () => {
+      const boot = () => onVm("cat /proc/sys/kernel/random/boot_id");
+      const before = await boot();
+      const { code, output } = await ha("reboot", "m3");
+      assert.equal(code, 0, output);
+      assert.notEqual(await boot(), before);
+      assert.equal(await onVm("swapon"), "");
+      await assertHosts(new Set(MASTERS));
+    });
+
+    it("is like new after `destroy`, with its firewall", async () => {
+      await destroyAndCheck();
+      assert.match(await onVm("ufw status verbose"), /deny \(incoming\)/);
+    });
+  });
+}
