@@ -49,7 +49,7 @@ export const LOKI_REPLICAS_WITH_S3 = 3;
 /** Collector of the logs of pods and nodes. */
 export const COLLECTOR_IMAGE = "docker.io/otel/opentelemetry-collector-contrib:0.160.0";
 
-/** The stores of logs. */
+/** The stores of logs. Loki 3.7.2 to 3.7.6 upload in a form that some S3 stores refuse or corrupt: https://github.com/grafana/loki/pull/24215 */
 export const LOKI_IMAGE = "docker.io/grafana/loki:3.7.8";
 export const VICTORIA_LOGS_IMAGE = "docker.io/victoriametrics/victoria-logs:v1.52.1";
 
