@@ -136,6 +136,9 @@ run() {
   [[ -s root/etc/machine-id ]] || personalize "$dir/root"
   ! is_vm || boot_vm "$base"
   add_ssh_interface "$dir/root"
+  # All processes of the host inherit that their timers may be 2 ms late. Each busy Go program otherwise wakes every 20 microseconds, which makes
+  # half of the machine's context switches.
+  echo 2000000 >"/proc/$BASHPID/timerslack_ns"
   while :; do
     code=0
     (
