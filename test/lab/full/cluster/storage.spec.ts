@@ -56,7 +56,7 @@ describe("volumes on the workers' disks", () => {
 });
 
 describe("external storage", () => {
-  // The lab has neither Ceph nor NFS, so only the API server's validation of the objects can be tested.
+  // This cluster has neither Ceph nor NFS, so only the API server's validation of the objects can be tested.
   it("has classes and a Secret that the API server accepts", async () => {
     const output = await apply(externalObjects(), "--dry-run=server");
     assert.deepEqual(output.trim().split("\n").toSorted(), [
