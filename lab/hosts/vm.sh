@@ -13,7 +13,7 @@ make_vm() {
 
 # make_disk ROOT: writes the personalized root into a disk image.
 make_disk() {
-  local root="$1" rule
+  local root="$1" rule slice
   mkdir -p "$LAB_DIR/mirror"
   cp -rT "$(<"$dir/base")/var/cache/lab-mirror" "$LAB_DIR/mirror/$name"
   rm -rf "$root/var/cache/lab-mirror"
@@ -26,6 +26,10 @@ make_disk() {
     unshare --net --mount sh -ec 'mount -t proc proc "$1/proc"; exec chroot "$@"' sh "$root" ufw "${rule[@]}"
   done
   sed -i 's/^ENABLED=no/ENABLED=yes/' "$root/etc/ufw/ufw.conf"
+  # With equal shares, checks and scripts that poll leave an emulated API server too little CPU time to start within its own deadlines.
+  for slice in system user; do
+    printf '%s\n' '[Slice]' 'CPUWeight=30' | install -D -m 0644 /dev/stdin "$root/etc/systemd/system/$slice.slice.d/lab.conf"
+  done
   truncate -s 64M "$dir/swap.img"
   mkswap --quiet "$dir/swap.img"
   mke2fs -q -F -t ext4 -E lazy_itable_init=0,lazy_journal_init=1 -d "$root" "$dir/disk.part" 40G
