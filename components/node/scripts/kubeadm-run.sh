@@ -9,8 +9,8 @@ attempt_output=""
 # Time (SECONDS) at which kubeadm first found a port in use.
 port_taken_since=""
 
-# Errors that no further attempt changes. Among the checks of kubeadm's preflight only those of other machines can pass later.
-readonly PASSING_CHECKS='\[ERROR (ExternalEtcdVersion|ImagePull)\]'
+# Errors that no further attempt changes. Among the checks of kubeadm's preflight only those of other machines can pass later, and those that have timed out.
+readonly PASSING_CHECKS='\[ERROR (ExternalEtcdVersion|ImagePull)\]|DeadlineExceeded'
 readonly CONFIG_REFUSED='Invalid value|invalid configuration|error unmarshaling|this version of kubeadm only supports'
 readonly OTHER_CA='certificate signed by unknown authority'
 readonly KUBELET_FAILS='the kubelet exits at each start'

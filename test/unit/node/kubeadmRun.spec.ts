@@ -54,6 +54,7 @@ kubernetesVersion: v1.36.4`,
   for (const words of [
     "[ERROR ImagePull]: failed to pull image: i/o timeout",
     "[ERROR Port-10250]: Port 10250 is in use",
+    "[ERROR CRI]: container runtime is not running: rpc error: code = DeadlineExceeded",
     "error: error execution phase preflight: connection refused",
   ])
     it(`is tried again after "${words}"`, async () => {
