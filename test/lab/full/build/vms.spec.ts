@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import { COMPACT_SHAPE, PARTS } from "../../../../lab/labHosts";
 import { assertChecksPassed } from "../../support/checks";
-import { MASTERS, removeAll, withNewHosts } from "../../support/cluster";
+import { MASTERS, withNewHosts } from "../../support/cluster";
 import { destroyAndCheck } from "../../support/destroy";
 import { ha } from "../../support/ha";
 import { assertHosts } from "../../support/hostAssertions";
@@ -16,7 +16,6 @@ for (const [debian, proxyMode] of [
   describe(`a virtual machine with Debian ${debian}, all three roles and kube-proxy in mode ${proxyMode}`, function () {
     this.timeout(3_600_000);
     withNewHosts({ ...COMPACT_SHAPE, without: PARTS, vm: [`m3:${debian}`] });
-    after(removeAll);
 
     it("has cgroup v2, swap and a firewall", async () => {
       assert.equal(await onVm(". /etc/os-release; echo $VERSION_ID"), debian);
