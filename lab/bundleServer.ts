@@ -2,6 +2,7 @@ import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { answersInNetns, startFileServer, waitForAnswer } from "./netnsServer";
 import { BUNDLE_SERVER, type Lab } from "./lab";
+import { commandLineOf } from "./processes";
 
 /** Serves the bundle over HTTP on the lab's bridge, as a site's mirror would. One server runs until the lab's network namespace goes. */
 export async function serveBundle(lab: Lab, bundle: string): Promise<void> {
@@ -23,6 +24,6 @@ function answers(lab: Lab): Promise<boolean> {
 
 async function stopServer(lab: Lab): Promise<void> {
   const pid = Number(await readFile(join(lab.dir, "bundle-server.pid"), "utf8").catch(() => "0"));
-  const line = await readFile(`/proc/${pid}/cmdline`, "utf8").catch(() => "");
+  const line = await commandLineOf(pid);
   if (pid > 1 && line.includes("http-server")) process.kill(pid);
 }

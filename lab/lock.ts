@@ -5,6 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Engine } from "./engine";
 import type { Lab } from "./lab";
 import type { Progress } from "../ha/shared/progress";
+import { commandLineOf } from "./processes";
 
 /**
  * Milliseconds after which a half-written lock counts as a killed engine's. The engine completes a lock, and only then gives
@@ -43,7 +44,7 @@ async function endedProcess(file: string): Promise<string> {
       `the stack is locked from ${lock.hostname}. Next: if nothing runs there, npm run lab -- pulumi cancel --yes`,
     );
   }
-  const command = await readFile(`/proc/${lock.pid}/cmdline`, "utf8").catch(() => "");
+  const command = await commandLineOf(lock.pid);
   if (command.includes("pulumi")) {
     throw new Error(`pulumi runs already (process ${lock.pid}). Next: wait for it, or end it`);
   }

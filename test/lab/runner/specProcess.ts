@@ -2,6 +2,7 @@ import { fork, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { createWriteStream, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { commandLineOf } from "../../../lab/processes";
 import { outcomeOf, type Outcome } from "./results";
 import { removeAll } from "../support/cluster";
 import { lab } from "../support/lab";
@@ -30,7 +31,7 @@ const UNFINISHED = join(lab.dir, "tests", "unfinished");
 export async function runSpecs(files: readonly string[], log: string): Promise<Outcome> {
   if (existsSync(UNFINISHED)) {
     const pid = readFileSync(UNFINISHED, "utf8");
-    if (existsSync(`/proc/${pid}`) && readFileSync(`/proc/${pid}/cmdline`, "utf8").includes(MOCHA))
+    if ((await commandLineOf(pid)).includes(MOCHA))
       throw new Error(
         `other tests are running in this lab (process ${pid}). Next: wait until they end, or stop them`,
       );

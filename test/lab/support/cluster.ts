@@ -3,6 +3,7 @@ import { join } from "node:path";
 import * as hosts from "../../../lab/hosts/hosts";
 import { lockFiles } from "../../../lab/lock";
 import { COMPACT_SHAPE, CORE_SHAPE, coreOf, DEFAULT_SHAPE, type Shape } from "../../../lab/labHosts";
+import { commandLineOf } from "../../../lab/processes";
 import { prepare, readState } from "../../../lab/up";
 import { lab, progress, saveKubeconfig, up } from "./lab";
 
@@ -89,7 +90,7 @@ export async function removeAll(): Promise<void> {
 export async function endEngine(): Promise<void> {
   for (const file of await lockFiles(lab)) {
     const [, pid = ""] = /"pid":\s*(\d+)/.exec(await readFile(file, "utf8").catch(() => "")) ?? [];
-    const command = await readFile(`/proc/${pid}/cmdline`, "utf8").catch(() => "");
+    const command = await commandLineOf(pid);
     if (command.includes("pulumi")) process.kill(Number(pid), "SIGKILL");
   }
 }

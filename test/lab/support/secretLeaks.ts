@@ -2,6 +2,7 @@ import { strict as assert } from "node:assert";
 import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { compactKey } from "../../../components/host/privateKey";
+import { commandLineOf } from "../../../lab/processes";
 import { lab, runOn, state } from "./lab";
 import { sleep } from "./timeouts";
 
@@ -38,9 +39,7 @@ export class CommandLines {
   private async search(): Promise<void> {
     while (this.running) {
       const pids = (await readdir("/proc")).filter((name) => /^\d+$/.test(name));
-      const lines = await Promise.all(
-        pids.map((pid) => readFile(`/proc/${pid}/cmdline`, "utf8").catch(() => "")),
-      );
+      const lines = await Promise.all(pids.map(commandLineOf));
       for (const line of lines) for (const name of leaksIn(line, this.patterns)) this.leaks.add(name);
       this.searches += 1;
       await sleep(1000);

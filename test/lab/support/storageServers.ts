@@ -2,6 +2,7 @@ import { strict as assert } from "node:assert";
 import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { inLabNetwork } from "../../../lab/lab";
+import { commandLineOf } from "../../../lab/processes";
 import { run } from "../../../lab/run";
 import { INSIDE, needPrograms } from "../../../lab/site/server";
 import { lab } from "./lab";
@@ -34,9 +35,9 @@ export async function startStorageServers() {
 /** Ends the servers; their logs stay. */
 export async function stopStorageServers(): Promise<void> {
   for (const name of ["nfs", "osd", "mgr", "mon"]) {
-    const pid = Number(await textOf(join(DIRECTORY, `${name}.pid`)));
+    const pid = Number(await readFile(join(DIRECTORY, `${name}.pid`), "utf8").catch(() => ""));
     // The file may be old, and its number another process's.
-    const runs = async () => (await textOf(`/proc/${pid}/cmdline`)).includes(DIRECTORY);
+    const runs = async () => (await commandLineOf(pid)).includes(DIRECTORY);
     if (await runs()) process.kill(pid, "SIGKILL");
     await eventually(30, async () => assert(!(await runs()), `${name} still runs`));
   }
@@ -56,8 +57,4 @@ export function rbd(...args: string[]): Promise<string> {
 function inNetwork(...command: string[]): Promise<string> {
   const env = { ...process.env, CEPH_CONF: join(DIRECTORY, "ceph.conf") };
   return run("nsenter", inLabNetwork(lab, "timeout", String(scaled(120)), ...command), { env });
-}
-
-function textOf(file: string): Promise<string> {
-  return readFile(file, "utf8").catch(() => "");
 }
