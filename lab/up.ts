@@ -91,11 +91,10 @@ export async function prepare(lab: Lab, wanted: Partial<Shape>, progress: Progre
     );
   if (shape.charts !== undefined) await takeCharts(lab, shape.charts);
   const hosts = await Promise.all(
-    hostsOf(shape).map(async (host) => ({
-      ...host,
-      weight: weightOf(host),
-      ...(await vmOf(lab, shape, host)),
-    })),
+    hostsOf(shape).map(async (host) => {
+      const machine = await vmOf(lab, shape, host);
+      return { ...host, ...machine, weight: weightOf(host, machine.vm !== undefined) };
+    }),
   );
   await progress.stage(`${hosts.length} hosts boot and answer ssh`, () => bootHosts(lab, hosts));
   if (shape.vm !== undefined) await serveVmPackages(lab);

@@ -39,14 +39,13 @@ function suitesOf({ vm = [] }: Shape): Map<string, string> {
 }
 
 /** Gives the settings of a host that is a virtual machine; none for a container. */
-export async function vmOf(lab: Lab, shape: Shape, host: ShapeHost): Promise<Pick<LabHost, "vm" | "weight">> {
+export async function vmOf(lab: Lab, shape: Shape, host: ShapeHost): Promise<Pick<LabHost, "vm">> {
   const suite = suitesOf(shape).get(host.name);
   if (suite === undefined) return {};
   const page = await readFile(join(lab.root, "docs/hosts.md"), "utf8");
   // One CPU is emulated faster than two, which kubeadm wants of a control plane node.
   const cpus = [host.role].flat().includes("master") ? 2 : 1;
-  // All other hosts wait for the emulated one, so it gets the largest share of the CPUs. Twice that would starve their API servers.
-  return { weight: 4, vm: { suite, cpus, ufw: ufwRules(page, shape, host) } };
+  return { vm: { suite, cpus, ufw: ufwRules(page, shape, host) } };
 }
 
 /** Serves the packages that `pulumi up` installs on virtual machines. */

@@ -13,7 +13,7 @@ make_vm() {
 
 # make_disk ROOT: writes the personalized root into a disk image.
 make_disk() {
-  local root="$1" rule slice
+  local root="$1" rule
   mkdir -p "$LAB_DIR/mirror"
   cp -rT "$(<"$dir/base")/var/cache/lab-mirror" "$LAB_DIR/mirror/$name"
   rm -rf "$root/var/cache/lab-mirror"
@@ -27,9 +27,11 @@ make_disk() {
   done
   sed -i 's/^ENABLED=no/ENABLED=yes/' "$root/etc/ufw/ufw.conf"
   # With equal shares, checks and scripts that poll leave an emulated API server too little CPU time to start within its own deadlines.
-  for slice in system user; do
-    printf '%s\n' '[Slice]' 'CPUWeight=30' | install -D -m 0644 /dev/stdin "$root/etc/systemd/system/$slice.slice.d/lab.conf"
-  done
+  # containerd has deadlines too, when it stops a pod.
+  printf '%s\n' '[Slice]' 'CPUWeight=40' | install -D -m 0644 /dev/stdin "$root/usr/lib/systemd/system/system.slice.d/lab.conf"
+  printf '%s\n' '[Service]' 'CPUWeight=500' | install -D -m 0644 /dev/stdin "$root/usr/lib/systemd/system/containerd.service.d/lab.conf"
+  # Longer time slices, for the same reason: each switch between processes costs the emulator much.
+  printf 'w /sys/kernel/debug/sched/%s - - - - %s\n' features NO_WAKEUP_PREEMPTION base_slice_ns 20000000 >"$root/etc/tmpfiles.d/lab.conf"
   truncate -s 64M "$dir/swap.img"
   mkswap --quiet "$dir/swap.img"
   mke2fs -q -F -t ext4 -E lazy_itable_init=0,lazy_journal_init=1 -d "$root" "$dir/disk.part" 40G

@@ -6,6 +6,7 @@ import { destroyAndCheck } from "../../support/destroy";
 import { ha } from "../../support/ha";
 import { assertHosts } from "../../support/hostAssertions";
 import { editConfig, runOn, saveKubeconfig, up } from "../../support/lab";
+import { scaled } from "../../support/timeouts";
 
 const onVm = (command: string) => runOn("m3", command);
 
@@ -14,7 +15,7 @@ for (const [debian, proxyMode] of [
   ["13", "nftables"],
 ] as const) {
   describe(`a virtual machine with Debian ${debian}, all three roles and kube-proxy in mode ${proxyMode}`, function () {
-    this.timeout(3_600_000);
+    this.timeout(scaled(1800) * 1000);
     withNewHosts({ ...COMPACT_SHAPE, without: PARTS, vm: [`m3:${debian}`] });
 
     it("has cgroup v2, swap and a firewall", async () => {

@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { chartOf } from "../../../../components/charts/charts";
+import { RESTRICTED } from "../../../../components/objects/pods";
 import { CHECK_IMAGE } from "../../../../components/spec/artifacts";
 import { CEPH_CSI_IMAGES, NFS_CSI_IMAGES } from "../../../../components/spec/services";
 import { NFS_NAMESPACE } from "../../../../components/spec/wellKnown";
@@ -11,6 +12,7 @@ import { SERVICES, type Shape } from "../../../../lab/labHosts";
 import { checkOwnFiles } from "../../../../lab/ownFiles";
 import { engineOf } from "../../../../lab/up";
 import { pend } from "../../../unit/support/programs";
+import { WORKER } from "../../support/clients";
 import { beforeWithoutTimeout, COMPACT_WITH_WORKER, withNewHosts } from "../../support/cluster";
 import { apply, createNamespace, kubectl, kubectlOnM1, waitFor } from "../../support/kubectl";
 import { editConfig, lab, saveKubeconfig, up } from "../../support/lab";
@@ -34,7 +36,7 @@ const SLOW = 600;
 
 /** Only the kernel of w1 is sure to have both clients. Its taint keeps other pods off, as it is slow. */
 const ON_W1 = { nodeSelector: { "kubernetes.io/hostname": "w1" }, tolerations: [{ operator: "Exists" }] };
-const W1_ADDRESS = /192\.168\.10\.111:/;
+const W1_ADDRESS = new RegExp(`${WORKER}:`);
 
 describe("volumes on Ceph and NFS", function () {
   this.timeout(scaled(4 * SLOW) * 1000);
@@ -152,18 +154,13 @@ async function startPod(...claims: Claim[]): Promise<void> {
     ...ON_W1,
     automountServiceAccountToken: false,
     terminationGracePeriodSeconds: 1,
-    securityContext: {
-      runAsNonRoot: true,
-      runAsUser: 65532,
-      fsGroup: 65532,
-      seccompProfile: { type: "RuntimeDefault" },
-    },
+    securityContext: { runAsUser: 65532, fsGroup: 65532 },
     containers: [
       {
         name: "user",
         image: CHECK_IMAGE,
         command: ["sleep", "86400"],
-        securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
+        securityContext: RESTRICTED,
         volumeMounts: claims.map((name) => ({ name, mountPath: `/${name}` })),
       },
     ],
