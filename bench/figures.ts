@@ -28,7 +28,8 @@ export interface UpRun {
   shutdown: number;
   /** All of `npm run lab` without a lab: boot, bundle server, stack, `up`. */
   fromNothing: number;
-  health: number;
+  /** `ha health` right after the build, while the nodes remove the pods of its checks, and then a second one. */
+  health: { first: number; second: number };
   cpu: CpuTime;
   steps: Step[];
   criticalPath: Step[];
@@ -124,7 +125,7 @@ export function serviceRows(ups: readonly UpRun[], upsWithServices: readonly Add
     ...row("- added by the add-ons", pairs, ([all, bare]) => all.total - bare.total, 90),
     ...row("- memory of the hosts, all add-ons", upsWithServices, ({ memory }) => memory, 8, "GiB"),
     ...row("- CPU time of the idle hosts, all add-ons", upsWithServices, ({ idle }) => idle, 45, "%"),
-    ...row("`ha health`, all add-ons", upsWithServices, ({ health }) => health),
+    ...healthRows(upsWithServices),
     ...row("second `up`, 0 changes", upsWithServices, ({ second }) => second, 15),
     ...row("`preview`, 0 changes", upsWithServices, ({ preview }) => preview, 15),
     ...row("`npm run lab` from nothing, warm cache", upsWithServices, ({ fromNothing }) => fromNothing, 180),
@@ -138,7 +139,14 @@ function upRows(ups: readonly UpRun[]): Row[] {
     ...row("- operations", ups, ({ operations }) => operations),
     ...row("- Pulumi's shutdown", ups, ({ shutdown }) => shutdown),
     ...row("- critical path of the operations", ups, ({ criticalPath }) => secondsOf(criticalPath)),
-    ...row("`ha health`", ups, ({ health }) => health, 10),
+    ...healthRows(ups, 10),
+  ];
+}
+
+function healthRows(ups: readonly UpRun[], goal?: number): Row[] {
+  return [
+    ...row("`ha health`, right after `up`", ups, ({ health }) => health.first, goal),
+    ...row("`ha health`, again", ups, ({ health }) => health.second, goal),
   ];
 }
 

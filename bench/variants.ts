@@ -44,10 +44,10 @@ export async function measureUp(
   const { steps } = follower;
   const startup = Math.min(...steps.map((step) => step.from)) / 1000;
   const end = Math.max(...steps.map((step) => step.to)) / 1000;
-  const [, health] = await timed(() => progress.stage("ha health", () => requireHealth(lab)));
+  const health = async () => (await timed(() => progress.stage("ha health", () => requireHealth(lab))))[1];
   return {
     total,
-    health,
+    health: { first: await health(), second: await health() },
     startup,
     operations: end - startup,
     shutdown: total - end,

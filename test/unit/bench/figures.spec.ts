@@ -21,7 +21,7 @@ function upRun(change: Partial<AddOnRun>): AddOnRun {
     fromNothing: 120,
     second: 12,
     preview: 8,
-    health: 6,
+    health: { first: 12, second: 6 },
     idle: 50,
     memory: 4,
     changes: 0,
@@ -87,6 +87,8 @@ describe("figures of the benchmark", () => {
     ]);
     assert.match(text, /^\| `up`, from booted .* \| 130\.0 s \| .* \| missed: at most 100 s \|$/m);
     assert.match(text, /^\| three hosts : eleven \| 0\.60 x \| .* \| met: at most 0\.7 x \|$/m);
+    assert.match(text, /^\| `ha health`, right after .* \| 12\.0 s \| missed: at most 10 s \|$/m);
+    assert.match(text, /^\| `ha health`, again .* \| 6\.0 s \| met: at most 10 s \|$/m);
     assert.match(text, /^\| second `up`.* \| met: at most 15 s \|$/m);
     assert.match(text, /^\| - added by the add-ons \| 20\.0 s \| .* \| met: at most 90 s \|$/m);
     assert.match(text, /^\| - memory .* \| 9\.0 GiB \| .* \| missed: at most 8 GiB \|$/m);
