@@ -10,6 +10,15 @@ import { eventually, scaled } from "../../support/timeouts";
 import { etcdctl } from "../../support/etcd";
 
 const NAMESPACE = "recovery";
+const REJOIN_LOG = "/var/log/ha-kubernetes/rejoin.log";
+
+/** Kills the script of `ha etcd rejoin` on a host once it has begun this step. It would outlive `ha`. */
+async function killRejoinAt(host: string, step: string): Promise<void> {
+  const begun = `until grep -qsx -e "-- ${step}" ${REJOIN_LOG}; do sleep 0.05; done`;
+  // The last step is short: the script may have ended already.
+  const kill = "pkill -KILL -f '^bash .ha-kubernetes-etcd.sh rejoin' || true";
+  await runOn(host, `set -e; timeout ${scaled(120)} sh -c '${begun}'; ${kill}`);
+}
 
 /** Waits until `ha health` reports a failure of this check, with these texts for what was seen and for the next step. */
 function assertReported(check: string, seen: RegExp, next: RegExp): Promise<void> {
@@ -74,10 +83,12 @@ describe("docs/operations/recovery", () => {
 
   it("`ha etcd rejoin` completes an earlier run that was killed at any stage", async function () {
     this.timeout(scaled(600) * 1000);
-    for (const stage of ["its data deleted (", "added again as a learner (", "✓ started"]) {
+    // These steps begin when the data is deleted, the learner is added, and the learner has started.
+    for (const step of ["find members", "start", "copy"]) {
+      await runOn("e3", `rm -f ${REJOIN_LOG}`);
       await runOn("e3", "systemctl kill -s KILL etcd; systemctl stop etcd; rm -rf /var/lib/etcd/member");
       const first = await startHa("etcd", "rejoin", "e3", "--yes");
-      await first.says(stage);
+      await killRejoinAt("e3", step);
       first.child.kill("SIGKILL");
       const { code, output } = await (await startHa("etcd", "rejoin", "e3", "--yes")).ended;
       assert.equal(code, 0, output);
@@ -157,7 +168,11 @@ describe("docs/operations/recovery", () => {
 
   itRepairs("certificates.md", "a kubelet's expired certificate", async ([, repair = ""]) => {
     await expireKubeletCertificate("w2");
-    await assertReported("certificates", /^ended, .*kubelet-client-current\.pem on w2$/, /certificates\.md$/);
+    await assertReported(
+      "certificates",
+      /^expired, or expires today: .*kubelet-client-current\.pem on w2$/,
+      /certificates\.md$/,
+    );
     await runAsOperator(repair, { MASTER: "m2", NODE: "w2" });
     await assertHealthy();
   });
