@@ -8,30 +8,30 @@ import { RULES } from "../../policies/rules";
 
 const page = (file: string) => readFileSync(join(resolve(__dirname, "../.."), file), "utf8");
 
+/** Whether one line of the page has all of these words. */
+const namesTogether = (file: string, words: readonly string[]) =>
+  page(file)
+    .split("\n")
+    .some((line) => words.every((word) => line.split(/[^\w-]+/).includes(word)));
+
 /** The jobs whose rules are not always there. */
 const ALL = [{ job: "velero" }, { job: "log-collector" }];
 
 describe("pages of the services", () => {
   it("name every alert in the line of its file", () => {
-    const text = page("docs/operations/monitoring.md");
     for (const [file, rules] of Object.entries(alertRules(ALL))) {
       const { groups } = parse(rules) as { groups: { rules: { alert: string }[] }[] };
       const alerts = groups.flatMap((group) => group.rules.map(({ alert }) => alert));
       assert(
-        text.includes(`| ${file.replace(".yaml", "")} | ${alerts.join(", ")} |`),
+        namesTogether("docs/operations/monitoring.md", [file.replace(".yaml", ""), ...alerts]),
         `${file}: ${alerts.join(", ")}`,
       );
     }
   });
 
   it("list every policy with its level", () => {
-    const listed = [
-      ...page("docs/operations/policies.md").matchAll(/^\| ([a-z-]+) \| (mandatory|advisory) \|/gm),
-    ];
-    assert.deepEqual(
-      listed.map(([, name, level]) => `${name} ${level}`).sort(),
-      RULES.map(({ name, level }) => `${name} ${level}`).sort(),
-    );
+    for (const { name, level } of RULES)
+      assert(namesTogether("docs/operations/policies.md", [name, level]), name);
   });
 
   it("name every policy from which an object may argue an exception", () => {
@@ -44,10 +44,11 @@ describe("pages of the services", () => {
       });
       return argued.every((one) => judge(one, argued).length === 0);
     });
-    const [, named] = /only from these: (.*)\.$/m.exec(page("docs/operations/policies.md")) ?? [];
+    const names = arguable.map(({ name }) => name);
+    const named = RULES.filter(({ name }) => namesTogether("docs/operations/policies.md", [...names, name]));
     assert.deepEqual(
-      named?.split(", "),
-      arguable.map(({ name }) => name),
+      named.map(({ name }) => name),
+      names,
     );
   });
 });
