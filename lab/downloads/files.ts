@@ -5,10 +5,13 @@ import { join } from "node:path";
 import { DEFAULT_KUBERNETES_VERSION } from "../../components/spec/versions";
 import { cached } from "../../tools/cached";
 import { sha256Of } from "../ownFiles";
-import { run } from "../run";
+import { CommandError, run } from "../run";
 
 /** curl retries only what may pass: timeouts, 429 and 5xx. A download that stalls for a minute is a timeout. */
 const CURL = ["-fsSL", "--retry", "6", "--connect-timeout", "20", "--speed-time", "60"];
+
+/** curl's exit codes for a transfer that was cut off. Its `--retry-all-errors` would repeat a 404 too. */
+const CUT_OFF = new Set([18, 56, 92]);
 
 /** Whether this machine can download upstream's releases. */
 export async function upstreamAnswers(): Promise<boolean> {
@@ -25,7 +28,7 @@ export async function downloadFile(cache: string, url: string, pinned?: string):
   const sum = pinned ?? (await run("curl", [...CURL, `${url}.sha256`]));
   if (!/^[0-9a-f]{64}$/.test(sum)) throw new Error(`${url}.sha256 has no checksum`);
   return cached(join(cache, "downloads", sum), async (part) => {
-    await run("curl", [url, ...CURL, "-o", part]);
+    await transfer(url, part);
     const found = await sha256Of(part);
     if (found !== sum)
       throw new Error(
@@ -33,6 +36,15 @@ export async function downloadFile(cache: string, url: string, pinned?: string):
       );
     await chmod(part, 0o755);
   });
+}
+
+async function transfer(url: string, file: string, tries = 3): Promise<void> {
+  try {
+    await run("curl", [url, ...CURL, "-o", file]);
+  } catch (error) {
+    if (tries === 1 || !(error instanceof CommandError && CUT_OFF.has(error.code))) throw error;
+    await transfer(url, file, tries - 1);
+  }
 }
 
 /** Downloads a tar.gz with one directory in it, and gives that directory. */

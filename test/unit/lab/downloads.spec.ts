@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -31,12 +31,12 @@ describe("what the lab downloads", () => {
 
 describe("a download of the lab", () => {
   const SUM = createHash("sha256").update("program").digest("hex");
-  let answers: [status: number, body: string][];
+  let answers: [status: number, body: string, length?: number][];
   let cache: string;
   let url: string;
   const server = createServer((_, response) => {
-    const [status, body] = answers.shift() ?? [404, ""];
-    response.writeHead(status).end(body);
+    const [status, body, length = body.length] = answers.shift() ?? [404, ""];
+    response.writeHead(status, { "content-length": length, connection: "close" }).end(body);
   });
   before(async () => {
     await once(server.listen(0, "127.0.0.1"), "listening");
@@ -54,6 +54,22 @@ describe("a download of the lab", () => {
     const file = await downloadFile(cache, url, SUM);
     assert.equal(readFileSync(file, "utf8"), "program");
     assert.equal(await downloadFile(cache, url, SUM), file);
+  });
+
+  it("begins anew when it is cut off, but not for ever", async () => {
+    answers = Array.from({ length: 4 }, () => [200, "pro", 7]);
+    answers.push([200, "program"]);
+    await assert.rejects(downloadFile(cache, url, SUM), /exit code 18/);
+    assert.equal(readFileSync(await downloadFile(cache, url, SUM), "utf8"), "program");
+  });
+
+  it("removes what an interrupted run has left, but not the work of a running one", async () => {
+    const [old, running, whole] = ["x.part-AAAAAA", "y.part-BBBBBB", "z"];
+    for (const name of [old, running, whole]) mkdirSync(join(cache, "downloads", name), { recursive: true });
+    for (const name of [old, whole]) utimesSync(join(cache, "downloads", name), 0, 0);
+    answers = [[200, "program"]];
+    await downloadFile(cache, url, SUM);
+    assert.deepEqual(readdirSync(join(cache, "downloads")).toSorted(), [SUM, running, whole]);
   });
 
   it("is not kept with another checksum than the pinned one, or else the publisher's", async () => {
