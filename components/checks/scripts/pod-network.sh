@@ -66,12 +66,12 @@ phase_network() {
   done
 }
 
-# network_pause STATE: waits until another look is worth its half second of CPU time, which a starting control plane needs. While a node is not
-# Ready, a watch on that node does.
+# network_pause STATE: waits until another look is worth its half second of CPU time, which a starting control plane needs. While nodes are not
+# Ready, a watch on the first ten of them does.
 network_pause() {
-  local node from=$SECONDS
-  node=$(sed -n '/^unready /{s///p;q}' <<<"$1")
-  [ -z "$node" ] || ! network_kubectl wait --for=condition=Ready "node/$node" --timeout="$((param[stall] / 12))s" >/dev/null 2>&1 || return 0
+  local unready from=$SECONDS
+  sed -n 's|^unready |node/|p' <<<"$1" | mapfile -t unready
+  [ "${#unready[@]}" -eq 0 ] || ! network_kubectl wait --for=condition=Ready "${unready[@]:0:10}" --timeout="$((param[stall] / 12))s" >/dev/null 2>&1 || return 0
   [ $((SECONDS - from)) -ge 2 ] || sleep 2
 }
 

@@ -90,12 +90,16 @@ describe("the wait for the pod network, with a real API server", () => {
     assert.match(await failure("version=3.31.8"), /on w1: pod tigera-operator-w2 .*not found/);
   });
 
-  it("watches a node that is not Ready, instead of reading all nodes and pods again and again", async () => {
-    cluster.add("w1", "False");
-    addPod("calico-node", "w1", RUNNING, true);
+  it("watches the nodes that are not Ready, instead of reading all nodes and pods again and again", async () => {
+    for (const node of ["w1", "w2"]) {
+      cluster.add(node, "False");
+      addPod("calico-node", node, RUNNING, true);
+    }
     const waited = wait("stall=720");
-    await sleep(7000);
-    cluster.setStatus("node/w1", { conditions: [{ type: "Ready", status: "True" }] });
+    for (const node of ["w1", "w2"]) {
+      await sleep(3500);
+      cluster.setStatus(`node/${node}`, { conditions: [{ type: "Ready", status: "True" }] });
+    }
     assert.equal((await waited).status, 0);
     assert(cluster.host.read("/var/log/requests").split("/api/v1/nodes").length - 1 <= 2);
   });
