@@ -147,7 +147,8 @@ master_join() {
 static_pods_announced() {
   local file pods=()
   for file in /etc/kubernetes/manifests/*.yaml; do
-    pods+=("$(basename "$file" .yaml)-${param[host]}")
+    file=${file##*/}
+    pods+=("${file%.yaml}-${param[host]}")
   done
   own_kubectl -n kube-system get pods "${pods[@]}" >/dev/null
 }

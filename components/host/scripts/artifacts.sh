@@ -11,21 +11,11 @@ fetch_manifest() {
   [ -z "$MANIFEST_SHA256" ] || download manifest.txt "$MANIFEST_SHA256" >/dev/null
 }
 
-# sum_of PATH SHA256: prints the pinned sum of a file.
-sum_of() {
-  if [ "$2" != "-" ]; then
-    echo "$2"
-  else
-    awk -v path="$1" '$2 == path { print $1; found = 1 } END { exit !found }' "$CACHE/$MANIFEST_SHA256" ||
-      die "the bundle has no $1" "a bundle made for other versions, or a version that does not exist" \
-        "check the version in the config; make the bundle again and set artifacts.manifestSha256"
-  fi
-}
-
 # file_sum FILE: prints its sha256. openssl uses the processor's instructions for that, which Debian 12's sha256sum does not: hashing the
 # kubelet's binary takes 0.2 s instead of 1 s.
 file_sum() {
-  openssl dgst -sha256 -r "$1" | cut -d' ' -f1
+  local line
+  line=$(openssl dgst -sha256 -r "$1") && echo "${line%% *}"
 }
 
 # download PATH SHA256: downloads a file, unless the cache has it, and prints its path in the cache. Ends with an error if its sum differs.
@@ -33,8 +23,8 @@ download() {
   local file="$CACHE/$2" sum
   # A cached file is checked too: a loss of power may have cut it off.
   if [ ! -e "$file" ] || [ "$(file_sum "$file")" != "$2" ]; then
-    rm -f "$file"
-    mkdir -p "$CACHE"
+    [ ! -e "$file" ] || rm -f "$file"
+    make_directory "$CACHE"
     patiently download_patience download_failed "$ARTIFACT_BASE/$1" fetch_url "$ARTIFACT_BASE/$1" "$file.part"
     sum=$(file_sum "$file.part")
     if [ "$sum" != "$2" ]; then
@@ -101,9 +91,24 @@ download_failed() {
 
 # artifact NAME: sets artifact_path, artifact_sum and artifact_members, which the functions below read.
 artifact() {
-  read -r _ artifact_path artifact_sum artifact_members < <(embedded artifacts | awk -v name="$1" '$1 == name') ||
-    die "no artifact is called $1" "a bug in ha-kubernetes" "report it"
-  artifact_sum=$(sum_of "$artifact_path" "$artifact_sum")
+  local name
+  [ -n "${artifact_lines:-}" ] || artifact_lines=$(embedded artifacts)
+  while read -r name artifact_path artifact_sum artifact_members; do
+    [ "$name" = "$1" ] || continue
+    [ "$artifact_sum" != - ] || sum_from_manifest
+    return 0
+  done <<<"$artifact_lines"
+  die "no artifact is called $1" "a bug in ha-kubernetes" "report it"
+}
+
+# sum_from_manifest: sets artifact_sum to the sum that the bundle has for artifact_path.
+sum_from_manifest() {
+  local path
+  while read -r artifact_sum path _ || [ -n "$path" ]; do
+    [ "$path" != "$artifact_path" ] || return 0
+  done <"$CACHE/$MANIFEST_SHA256"
+  die "the bundle has no $artifact_path" "a bundle made for other versions, or a version that does not exist" \
+    "check the version in the config; make the bundle again and set artifacts.manifestSha256"
 }
 
 # fetch_artifact NAME: downloads an artifact that is not installed yet, so that its installation is short later.
@@ -146,7 +151,7 @@ place() {
   [ ! "$1" -ef "$2" ] || return 0
   keep_original "$2"
   ! defined keep_before || keep_before "$2"
-  mkdir -p "${2%/*}"
+  make_directory "${2%/*}"
   cp -lf "$1" "$2.new" 2>/dev/null || cp -f "$1" "$2.new"
   chmod 0755 "$2.new"
   mv -f "$2.new" "$2"
@@ -155,14 +160,14 @@ place() {
 # installed NAME: true if the program is installed in its pinned version. Call `artifact NAME` before.
 installed() {
   local noted
-  noted=$(cat "$STATE_DIR/installed/$1" 2>/dev/null) || return 1
+  read_note noted "installed/$1" || return 1
   [ "${noted% *}" = "$artifact_sum" ] && [ -x "${noted#* }" ]
 }
 
 # note_installing NAME: lets `installed` fail for the earlier version too, of which a killed run may leave only some programs.
 note_installing() {
   local noted
-  noted=$(cat "$STATE_DIR/installed/$1" 2>/dev/null) || return 0
+  read_note noted "installed/$1" || return 0
   echo "${noted% *} -" | put_file "$STATE_DIR/installed/$1" 0644
 }
 
@@ -170,8 +175,8 @@ note_installing() {
 note_installed() {
   local before
   # The program that this one replaces would stay in the cache for ever.
-  before=$(cut -d' ' -f1 "$STATE_DIR/installed/$1" 2>/dev/null) || true
-  [ -z "$before" ] || [ "$before" = "$artifact_sum" ] || rm -f "$CACHE/$before"
+  read_note before "installed/$1" || true
+  [ -z "$before" ] || [ "${before%% *}" = "$artifact_sum" ] || rm -f "$CACHE/${before%% *}"
   echo "$artifact_sum $2" | put_file "$STATE_DIR/installed/$1" 0644
 }
 

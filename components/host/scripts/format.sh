@@ -6,7 +6,7 @@ set -euo pipefail
 # it before every phase. Formats 1 and 2 have no file `format`.
 host_format() {
   local noted
-  noted=$(cat "$STATE_DIR/format" 2>/dev/null) || noted=2
+  read_note noted format || noted=2
   [[ $noted =~ ^[0-9]+$ ]] || die "$STATE_DIR/format holds no number" "it was edited, or the disk failed" "delete the file, then run the command again"
   [ "$noted" -le "$FORMAT" ] || die "the notes on this host have format $noted, and this release of ha-kubernetes knows formats up to $FORMAT" \
     "a later release has run on this cluster" "install that release, then pulumi up again"

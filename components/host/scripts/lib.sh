@@ -44,7 +44,7 @@ main() {
   become_root "$phase" "$@"
   # The script of `ha check` leaves neither notes nor logs, and ends here.
   ! defined check_host || check_host
-  mkdir -p "$STATE_DIR"
+  make_directory "$STATE_DIR"
   install -d -m 0700 "$LOG_DIR"
   exec 3>&1 4>&2 9>"$lock"
   # Waits for another run on this host, which may still go on after its `pulumi up` was killed.
@@ -72,16 +72,28 @@ defined() {
   declare -F "$1" >/dev/null
 }
 
+# make_directory PATH: `mkdir -p`, without a process where the directory exists. A build calls the helpers here thousands of times.
+make_directory() {
+  [ -d "$1" ] || mkdir -p "$1"
+}
+
+# read_note VARIABLE NAME: sets a variable to the text of a note in $STATE_DIR; empties it and fails if there is none.
+read_note() {
+  printf -v "$1" %s ""
+  [ -e "$STATE_DIR/$2" ] && printf -v "$1" %s "$(<"$STATE_DIR/$2")"
+}
+
 # note_name PHASE: notes the host's name in the config. Where a host was renamed, Pulumi first builds it under the new name and then runs the
 # wipe under the old one, which must do nothing.
 note_name() {
   local name
-  name=$(cat "$STATE_DIR/host" 2>/dev/null) || true
+  read_note name host || true
+  [ "$name" != "${param[host]}" ] || return 0
   if [ "$1" != wipe ]; then
     # A renamed node joins again under its new name, after a reset.
-    [ "${name:-${param[host]}}" = "${param[host]}" ] || mv -f "$STATE_DIR/built" "$STATE_DIR/kubeadm-started" 2>/dev/null || true
+    [ -z "$name" ] || mv -f "$STATE_DIR/built" "$STATE_DIR/kubeadm-started" 2>/dev/null || true
     echo "${param[host]}" | put_file "$STATE_DIR/host" 0644
-  elif [ -n "$name" ] && [ "$name" != "${param[host]}" ]; then
+  elif [ -n "$name" ]; then
     echo "nothing wiped: this host is $name now" >&3
     complete=yes
     exit 0
@@ -196,7 +208,7 @@ boot_time() {
 put_file() {
   local new=${1%/*}/.new.$BASHPID
   ! defined keep_original || keep_original "$1"
-  [ -d "${1%/*}" ] || mkdir -p "${1%/*}"
+  make_directory "${1%/*}"
   # On a full disk the partial file would take the last space.
   install -m "$2" /dev/stdin "$new" || {
     rm -f "$new"
@@ -218,7 +230,7 @@ checked_file() {
   local path=$1 mode=$2 new
   shift 2
   ! defined keep_original || keep_original "$path"
-  mkdir -p "${path%/*}"
+  make_directory "${path%/*}"
   new=$(mktemp "${path%/*}/.check.XXXXXX")
   cat >"$new"
   if ! "$@" "$new" >"$LOG_DIR/check" 2>&1; then
@@ -289,8 +301,8 @@ inputs_changed() {
 # start_unit UNIT FILE...: enables a unit, and restarts it if it does not run or one of its files has changed since its last start. The files
 # are noted after the restart, so that the next run repeats a restart that was killed.
 start_unit() {
-  local unit=$1 loaded current=""
-  if [ "$(cat "$STATE_DIR/applied/$unit" 2>/dev/null)" = "$(files_sum "${@:2}")" ] && systemctl is-active --quiet "$unit"; then current=yes; fi
+  local unit=$1 loaded noted current=""
+  if read_note noted "applied/$unit" && [ "$noted" = "$(files_sum "${@:2}")" ] && systemctl is-active --quiet "$unit"; then current=yes; fi
   # A reload reads all units, for 0.3 s of CPU time. One that is not in memory is read at its start.
   if [ -n "$current" ] && [ "$(systemctl show --value -p NeedDaemonReload "$unit")" = no ] && systemctl is-enabled --quiet "$unit"; then return; fi
   loaded=$(systemctl list-units --all --no-legend "${unit%.*}.*") || loaded=unknown

@@ -56,7 +56,7 @@ note_original() {
   done
   # In this order, as the script of another role may write the same file right now, after its note.
   ! exists "$1" || found=$1
-  theirs=$(other_note "$1")
+  find_other_note "$1" || true
   case $theirs in
   *.absent) found="" ;;
   *.original) found=$theirs ;;
@@ -74,14 +74,16 @@ note_original() {
   mv -T "$note.part" "$note.original"
 }
 
-# other_note PATH: prints the note that another role of this host has of a path, if any.
-other_note() {
-  local directory note
-  for directory in $(other_roles); do
-    for note in "$directory/originals/${1//\//%}".{absent,original}; do
-      ! exists "$note" || { echo "$note" && return; }
+# find_other_note PATH: sets `theirs` to the note that another role of this host has of a path; empties it and fails if there is none.
+find_other_note() {
+  local other_state
+  if has_other_role; then
+    for theirs in "$other_state/originals/${1//\//%}".{absent,original}; do
+      ! exists "$theirs" || return 0
     done
-  done
+  fi
+  theirs=""
+  return 1
 }
 
 # keep_edits PATH: carries the operator's edits since the package wrote a file over to its original, such as a new disk in fstab. Where they touch
@@ -103,11 +105,11 @@ keep_edits() {
 # put_back PATH: gives a path its original again, or deletes the file if there was none. Use it in place of `rm` where a setting is switched off.
 # A file that another role of this host has written too stays for that role.
 put_back() {
-  local note=$ORIGINALS/${1//\//%}
+  local note=$ORIGINALS/${1//\//%} theirs
   (
     # Of two wipes at the same time the later one must see that it is the last.
     flock 8
-    if [ -n "$(other_note "$1")" ]; then
+    if find_other_note "$1"; then
       rm -rf "$note.original"
     elif exists "$note.original"; then
       keep_edits "$1"

@@ -6,9 +6,9 @@ readonly PROXY_FILE=/etc/ha-kubernetes/proxy.env
 
 # outbound PROGRAM ARGUMENT...: runs a program that talks to servers outside the cluster. It gets the config's proxy, or else the host's own.
 outbound() (
-  local settings line name kept
+  local settings="" line name kept
   # The preflight runs before the file is written.
-  settings=$(sent_file "$PROXY_FILE")
+  [[ ${secrets:-} != *"$PROXY_FILE"* ]] || settings=$(sent_file "$PROXY_FILE")
   [ -n "$settings" ] || [ ! -e "$PROXY_FILE" ] || settings=$(cat "$PROXY_FILE")
   if [ -n "$settings" ]; then
     while IFS= read -r line; do export "${line?}"; done <<<"$settings"

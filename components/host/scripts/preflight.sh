@@ -69,7 +69,7 @@ preflight_clock() {
   [ -n "$secrets" ] || ! embedded proxy >/dev/null || return 0
   theirs=$(outbound curl -sSI --suppress-connect-headers --max-time 5 "$1" | tr -d '\r' | sed -n 's/^[Dd]ate: //p') || true
   [ -n "$theirs" ] || return 0
-  skew=$(($(date +%s) - $(date -d "$theirs" +%s)))
+  skew=$((EPOCHSECONDS - $(date -d "$theirs" +%s)))
   [ "${skew#-}" -le 30 ] || problem "the clock is ${skew}s off (against $1)" "no time synchronisation runs" \
     "install chrony or systemd-timesyncd, check with: timedatectl"
 }
@@ -180,10 +180,10 @@ claim() {
   printf '%s\n' "${param[cluster]}" | put_file "$STATE_DIR/cluster" 0644
 }
 
-# other_roles: prints the directories with the notes of the other roles that this host has.
-other_roles() {
-  local note
-  for note in /var/lib/ha-kubernetes{,-loadbalancer}/cluster; do
-    [ ! -e "$note" ] || [ "${note%/*}" = "$STATE_DIR" ] || echo "${note%/*}"
+# has_other_role: true if another role has claimed this host too; sets `other_state` to the directory with its notes.
+has_other_role() {
+  for other_state in /var/lib/ha-kubernetes{,-loadbalancer}; do
+    [ ! -e "$other_state/cluster" ] || [ "$other_state" = "$STATE_DIR" ] || return 0
   done
+  return 1
 }

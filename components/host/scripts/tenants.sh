@@ -23,7 +23,10 @@ services_in_use() {
 
 # preflight_ports PORT...: no process listens on these ports.
 preflight_ports() {
-  local port users
+  local port users any
+  # One look is enough for free ports, as `ss` walks through all sockets each time.
+  printf -v any ' or sport = :%s' "$@"
+  [ -n "$(ss -Hltn "${any# or }")" ] || return 0
   for port in "$@"; do
     users=$(port_users "$port")
     [ -z "$users" ] || problem "port $port is in use by $users" \
@@ -38,7 +41,7 @@ port_users() {
   users=$(ss -Hltnp "sport = :$1" | sed -E 's/.*users:\(\("([^"]*)".*/\1/; t; s/.*/another process/' | sort -u) || true
   [ -n "$users" ] || return 0
   # A node that is a load balancer too has both on the API's port, each on its own address, and one exporter for both roles.
-  [ -z "$(other_roles)" ] || ours='^(haproxy|kube-apiserver|node_exporter|prometheus-node)$'
+  ! has_other_role || ours='^(haproxy|kube-apiserver|node_exporter|prometheus-node)$'
   awk -v ours="$ours" '$0 !~ ours { printf "%s%s", comma, $0; comma = ", " }' <<<"$users"
 }
 

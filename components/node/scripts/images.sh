@@ -39,7 +39,7 @@ node_pull() {
   # A containerd that does not answer may be what the node's turn repairs.
   present=$(ctr -n k8s.io images list -q) || return 0
   for image in $(embedded images | grep -E "/(kube-(apiserver|controller-manager|scheduler|proxy|router)|pause|etcd${1:+|$1}):"); do
-    grep -qxF "$image" <<<"$present" || pull_image "$image"
+    [[ $'\n'$present$'\n' == *$'\n'"$image"$'\n'* ]] || pull_image "$image"
   done
 }
 

@@ -37,7 +37,7 @@ node_taints() {
 # node_kubelet_facts: prints the part of the kubelet's config that depends on this host.
 node_kubelet_facts() {
   local kind source
-  mkdir -p /var/lib/kubelet
+  make_directory /var/lib/kubelet
   kind=$(findmnt -no FSTYPE -T /var/lib/kubelet)
   source=$(findmnt -no SOURCE -T /var/lib/kubelet)
   printf 'apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\n'

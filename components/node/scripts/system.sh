@@ -39,10 +39,7 @@ node_no_swap() {
 
 # node_time: starts systemd's time service, unless another one runs.
 node_time() {
-  local unit
-  for unit in chrony ntpsec ntp openntpd systemd-timesyncd; do
-    systemctl is-active --quiet "$unit" && return
-  done
+  ! systemctl is-active --quiet chrony ntpsec ntp openntpd systemd-timesyncd || return 0
   # The operator may have masked it.
   if [ "$(systemctl is-enabled systemd-timesyncd 2>/dev/null)" = disabled ]; then
     systemctl enable --quiet --now systemd-timesyncd

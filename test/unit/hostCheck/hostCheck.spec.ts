@@ -38,7 +38,7 @@ describe("the check of a host", () => {
     return readReport(spec.name, [stdout], Date.now() / 1000 - 120);
   };
   const listens = (port: number, program: string): string =>
-    `[[ $* != *${port} && $* = *sport* ]] || echo 'LISTEN 0 1 *:${port} *:* users:(("${program}",pid=1,fd=3))'`;
+    `[[ "$* " != *":${port} "* && $* = *sport* ]] || echo 'LISTEN 0 1 *:${port} *:* users:(("${program}",pid=1,fd=3))'`;
 
   it("passes a fit one, and leaves no notes or logs", async () => {
     assert.deepEqual((await check(worker)).problems, []);
