@@ -1,11 +1,13 @@
+import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { STACK, type Lab } from "./lab";
 
-/** File of the stack's state in the lab's backend. */
+/** File of the stack's state in the lab's backend. The scale benchmark and the labs of earlier releases compress it. */
 export function checkpointFile(lab: Lab): string {
-  return join(lab.dir, "state", ".pulumi", "stacks", "ha-kubernetes", `${STACK}.json.gz`);
+  const plain = join(lab.dir, "state", ".pulumi", "stacks", "ha-kubernetes", `${STACK}.json`);
+  return existsSync(plain) ? plain : `${plain}.gz`;
 }
 
 /** A resource in the stack's stored state. */
@@ -18,8 +20,9 @@ export interface StateResource {
 
 /** The stack's stored state as JSON; undefined if there is no stack yet. */
 export async function storedState(lab: Lab): Promise<Buffer | undefined> {
-  const compressed = await readFile(checkpointFile(lab)).catch(() => undefined);
-  return compressed && gunzipSync(compressed);
+  const file = checkpointFile(lab);
+  const stored = await readFile(file).catch(() => undefined);
+  return stored && file.endsWith(".gz") ? gunzipSync(stored) : stored;
 }
 
 /** Resources in the stack's stored state; none if there is no stack yet. */

@@ -32,8 +32,6 @@ export class Engine {
       // The Kubernetes provider leaves a kubeconfig in the temporary folder; here it is removed together with the lab.
       TMPDIR: join(this.lab.dir, "tmp"),
       PULUMI_SKIP_UPDATE_CHECK: "true",
-      // The engine writes the whole state with every step; compressed it is less than half as big.
-      PULUMI_DIY_BACKEND_GZIP: "true",
       // The plugins are installed before: the network namespace has no way to the internet.
       PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: "true",
       ...(existsSync(patch) && {

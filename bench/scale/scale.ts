@@ -50,7 +50,12 @@ export async function measureScale(
   const state = await readState(lab);
   if (!state) throw new Error("the lab was not prepared");
   const engine = new Engine({ ...lab, root: __dirname }, state.tools.pulumi);
-  const env = { ...engine.env, ...(skipCheckpoints && { PULUMI_SKIP_CHECKPOINTS: "true" }) };
+  const env = {
+    ...engine.env,
+    // The engine writes the whole state with every step, which is many MB here.
+    PULUMI_DIY_BACKEND_GZIP: "true",
+    ...(skipCheckpoints && { PULUMI_SKIP_CHECKPOINTS: "true" }),
+  };
   const pulumi = (...args: string[]) =>
     progress.stage(`${args[0] ?? ""} with ${workers} workers`, () =>
       runMeasured(engine.command([...args, "--non-interactive", "--parallel", "48"]), env, lab),

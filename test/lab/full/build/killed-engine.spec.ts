@@ -42,7 +42,7 @@ describe("a cluster with stacked etcd whose `up` is killed several times", () =>
 
   it("has no attribute files in its state, which a killed pulumi could leave half-written", async () => {
     const files = await readdir(join(lab.dir, "state"), { recursive: true });
-    assert(files.some((file) => file.endsWith("lab.json.gz")));
+    assert(files.some((file) => file.endsWith("lab.json")));
     assert.deepEqual(
       files.filter((file) => file.endsWith(".attrs")),
       [],
