@@ -26,16 +26,22 @@ make_disk() {
     unshare --net --mount sh -ec 'mount -t proc proc "$1/proc"; exec chroot "$@"' sh "$root" ufw "${rule[@]}"
   done
   sed -i 's/^ENABLED=no/ENABLED=yes/' "$root/etc/ufw/ufw.conf"
+  tune_scheduler "$root"
+  truncate -s 64M "$dir/swap.img"
+  mkswap --quiet "$dir/swap.img"
+  mke2fs -q -F -t ext4 -E lazy_itable_init=0,lazy_journal_init=1 -d "$root" "$dir/disk.part" 40G
+  mv "$dir/disk.part" "$dir/disk.img"
+}
+
+# tune_scheduler ROOT: adapts the guest's CPU scheduling to emulation.
+tune_scheduler() {
+  local root="$1"
   # With equal shares, checks and scripts that poll leave an emulated API server too little CPU time to start within its own deadlines.
   # containerd has deadlines too, when it stops a pod.
   printf '%s\n' '[Slice]' 'CPUWeight=40' | install -D -m 0644 /dev/stdin "$root/usr/lib/systemd/system/system.slice.d/lab.conf"
   printf '%s\n' '[Service]' 'CPUWeight=500' | install -D -m 0644 /dev/stdin "$root/usr/lib/systemd/system/containerd.service.d/lab.conf"
   # Longer time slices, for the same reason: each switch between processes costs the emulator much.
   printf 'w /sys/kernel/debug/sched/%s - - - - %s\n' features NO_WAKEUP_PREEMPTION base_slice_ns 20000000 >"$root/etc/tmpfiles.d/lab.conf"
-  truncate -s 64M "$dir/swap.img"
-  mkswap --quiet "$dir/swap.img"
-  mke2fs -q -F -t ext4 -E lazy_itable_init=0,lazy_journal_init=1 -d "$root" "$dir/disk.part" 40G
-  mv "$dir/disk.part" "$dir/disk.img"
 }
 
 # boot_vm BASE: runs until the machine is powered off.
