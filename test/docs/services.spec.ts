@@ -14,24 +14,33 @@ const namesTogether = (file: string, words: readonly string[]) =>
     .split("\n")
     .some((line) => words.every((word) => line.split(/[^\w-]+/).includes(word)));
 
+/** The words on a page's lines that match a pattern, by line. */
+const wordsOfLines = (file: string, pattern: RegExp) =>
+  page(file)
+    .split("\n")
+    .filter((line) => pattern.test(line))
+    .map((line) => line.match(/\w[\w-]*/g) ?? []);
+
 /** The jobs whose rules are not always there. */
 const ALL = [{ job: "velero" }, { job: "log-collector" }];
 
 describe("pages of the services", () => {
-  it("name every alert in the line of its file", () => {
+  it("name every alert in the line of its file, and no other", () => {
     for (const [file, rules] of Object.entries(alertRules(ALL))) {
       const { groups } = parse(rules) as { groups: { rules: { alert: string }[] }[] };
       const alerts = groups.flatMap((group) => group.rules.map(({ alert }) => alert));
-      assert(
-        namesTogether("docs/operations/monitoring.md", [file.replace(".yaml", ""), ...alerts]),
-        `${file}: ${alerts.join(", ")}`,
-      );
+      const name = file.replace(".yaml", "");
+      const listed = wordsOfLines("docs/operations/monitoring.md", new RegExp(`^\\W+${name} `));
+      assert.deepEqual(new Set(listed.flat()), new Set([name, ...alerts]));
     }
   });
 
-  it("list every policy with its level", () => {
-    for (const { name, level } of RULES)
-      assert(namesTogether("docs/operations/policies.md", [name, level]), name);
+  it("list every policy with its level, and no other", () => {
+    const listed = wordsOfLines("docs/operations/policies.md", /^\W+[\w-]+\W+(mandatory|advisory) /);
+    assert.deepEqual(
+      new Set(listed.map((words) => words.slice(0, 2))),
+      new Set(RULES.map(({ name, level }) => [name, level])),
+    );
   });
 
   it("name every policy from which an object may argue an exception", () => {

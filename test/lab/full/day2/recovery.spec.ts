@@ -16,7 +16,7 @@ const REJOIN_LOG = "/var/log/ha-kubernetes/rejoin.log";
 async function killRejoinAt(host: string, step: string): Promise<void> {
   const begun = `until grep -qsx -e "-- ${step}" ${REJOIN_LOG}; do sleep 0.05; done`;
   // The last step is short: the script may have ended already.
-  const kill = "pkill -KILL -f '^bash .ha-kubernetes-etcd.sh rejoin' || true";
+  const kill = `pkill -KILL -f '^bash .ha-kubernetes-etcd.sh rejoin'${step === "copy" ? " || true" : ""}`;
   await runOn(host, `set -e; timeout ${scaled(120)} sh -c '${begun}'; ${kill}`);
 }
 
@@ -173,7 +173,7 @@ describe("docs/operations/recovery", () => {
       /^expired, or expires today: .*kubelet-client-current\.pem on w2$/,
       /certificates\.md$/,
     );
-    await runAsOperator(repair, { MASTER: "m2", NODE: "w2" });
+    await runAsOperator(repair, { ISSUER: "m2", NODE: "w2" });
     await assertHealthy();
   });
 });

@@ -36,7 +36,7 @@ const SLOW = 600;
 
 /** Only the kernel of w1 is sure to have both clients. Its taint keeps other pods off, as it is slow. */
 const ON_W1 = { nodeSelector: { "kubernetes.io/hostname": "w1" }, tolerations: [{ operator: "Exists" }] };
-const W1_ADDRESS = new RegExp(`${WORKER}:`);
+const W1_ADDRESS = new RegExp(`${WORKER.replaceAll(".", "\\.")}:`);
 
 describe("volumes on Ceph and NFS", function () {
   this.timeout(scaled(4 * SLOW) * 1000);
