@@ -67,7 +67,7 @@ phase_network() {
 }
 
 # network_pause STATE: waits until another look is worth its half second of CPU time, which a starting control plane needs. While nodes are not
-# Ready, a watch on the first ten of them does.
+# Ready, it watches them: ten at most, as kubectl sends requests for each.
 network_pause() {
   local unready from=$SECONDS
   sed -n 's|^unready |node/|p' <<<"$1" | mapfile -t unready

@@ -49,7 +49,7 @@ api_changed() {
     [ "$(embedded "$name")" = "$(cat "/etc/kubernetes/ha/$name")" ] || return 0
   done
   { [ -e "$NEXT_ENCRYPTION" ] && ! cmp -s "$NEXT_ENCRYPTION" "$ENCRYPTION"; } ||
-    [ "$(files_sum "${API_FILES[@]}")" != "$(cat "$STATE_DIR/applied/kube-apiserver" 2>/dev/null)" ] ||
+    note_differs applied/kube-apiserver "$(files_sum "${API_FILES[@]}")" ||
     [ "$(api_etcd_servers)" != "$(cat "$API_MANIFEST")" ]
 }
 

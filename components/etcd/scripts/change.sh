@@ -17,7 +17,7 @@ etcd_changed() {
   artifact etcd
   trial_unfinished etcd || ! installed etcd || [ "$(etcd_config)" != "$(cat "$ETCD_CONFIG")" ] ||
     [ "$(embedded etcd.service)" != "$(cat /etc/systemd/system/etcd.service)" ] ||
-    [ "$(etcd_files)" != "$(cat "$STATE_DIR/applied/etcd.service" 2>/dev/null)" ]
+    note_differs applied/etcd.service "$(etcd_files)"
 }
 
 phase_change_etcd() {

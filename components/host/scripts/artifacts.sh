@@ -103,10 +103,10 @@ artifact() {
 
 # sum_from_manifest: sets artifact_sum to the sum that the bundle has for artifact_path.
 sum_from_manifest() {
-  local path
+  local path=""
   while read -r artifact_sum path _ || [ -n "$path" ]; do
     [ "$path" != "$artifact_path" ] || return 0
-  done <"$CACHE/$MANIFEST_SHA256"
+  done <"$CACHE/$MANIFEST_SHA256" || true
   die "the bundle has no $artifact_path" "a bundle made for other versions, or a version that does not exist" \
     "check the version in the config; make the bundle again and set artifacts.manifestSha256"
 }

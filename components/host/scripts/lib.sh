@@ -72,7 +72,7 @@ defined() {
   declare -F "$1" >/dev/null
 }
 
-# make_directory PATH: `mkdir -p`, without a process where the directory exists. A build calls the helpers here thousands of times.
+# make_directory PATH: `mkdir -p`, without a process where the directory exists. It runs for every file that is written.
 make_directory() {
   [ -d "$1" ] || mkdir -p "$1"
 }
@@ -81,6 +81,13 @@ make_directory() {
 read_note() {
   printf -v "$1" %s ""
   [ -e "$STATE_DIR/$2" ] && printf -v "$1" %s "$(<"$STATE_DIR/$2")"
+}
+
+# note_differs NAME TEXT: true unless the note has this text.
+note_differs() {
+  local noted
+  read_note noted "$1" || true
+  [ "$noted" != "$2" ]
 }
 
 # note_name PHASE: notes the host's name in the config. Where a host was renamed, Pulumi first builds it under the new name and then runs the
@@ -294,7 +301,7 @@ note_inputs() {
 # inputs_changed: true if the inputs differ from those noted. It deletes the note, so that the next run repeats a change that fails, also if the
 # change was taken back.
 inputs_changed() {
-  [ "$inputs" != "$(cat "$STATE_DIR/applied/inputs" 2>/dev/null)" ] || return 1
+  note_differs applied/inputs "$inputs" || return 1
   rm -f "$STATE_DIR/applied/inputs"
 }
 

@@ -69,7 +69,7 @@ preflight_clock() {
   [ -n "$secrets" ] || ! embedded proxy >/dev/null || return 0
   theirs=$(outbound curl -sSI --suppress-connect-headers --max-time 5 "$1" | tr -d '\r' | sed -n 's/^[Dd]ate: //p') || true
   [ -n "$theirs" ] || return 0
-  skew=$((EPOCHSECONDS - $(date -d "$theirs" +%s)))
+  skew=$(($(date +%s) - $(date -d "$theirs" +%s)))
   [ "${skew#-}" -le 30 ] || problem "the clock is ${skew}s off (against $1)" "no time synchronisation runs" \
     "install chrony or systemd-timesyncd, check with: timedatectl"
 }
@@ -171,7 +171,7 @@ await_certificates() {
 
 # first_time: true until `claim` has run on this host for this cluster. Parameter `cluster`: the cluster's id.
 first_time() {
-  [ "$(cat "$STATE_DIR/cluster" 2>/dev/null)" != "${param[cluster]}" ]
+  note_differs cluster "${param[cluster]}"
 }
 
 # claim: notes that this host belongs to this cluster. Later runs skip the preflight checks, which the cluster's own services would fail.

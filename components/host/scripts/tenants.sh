@@ -24,7 +24,7 @@ services_in_use() {
 # preflight_ports PORT...: no process listens on these ports.
 preflight_ports() {
   local port users any
-  # One look is enough for free ports, as `ss` walks through all sockets each time.
+  # All ports at once first, as each call of `ss` walks through all sockets.
   printf -v any ' or sport = :%s' "$@"
   [ -n "$(ss -Hltn "${any# or }")" ] || return 0
   for port in "$@"; do
@@ -36,7 +36,7 @@ preflight_ports() {
 
 # port_users PORT: prints the programs that listen on a TCP port.
 port_users() {
-  local users ours='^$'
+  local users other_state ours='^$'
   # preflight_programs reports a missing `ss`.
   users=$(ss -Hltnp "sport = :$1" | sed -E 's/.*users:\(\("([^"]*)".*/\1/; t; s/.*/another process/' | sort -u) || true
   [ -n "$users" ] || return 0

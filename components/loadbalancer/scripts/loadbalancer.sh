@@ -85,7 +85,7 @@ lb_facts() {
   param[interface]=${interface%@*}
   peers=$(lb_peers | sed '/^$/d' | sort -u)
   # Without any peer Keepalived would change from unicast to multicast, for which it restarts (1 s without VIP).
-  [ -n "$peers" ] || peers=$(cat "$STATE_DIR/peers" 2>/dev/null) || true
+  [ -n "$peers" ] || read_note peers peers || true
   param[vrrp_sources]=$(echo "${param[address]}" "$peers" | xargs | sed 's/ /, /g')
   param[unicast]=$(lb_unicast "$peers")
 }

@@ -137,7 +137,7 @@ node_started() {
 
 # node_changed: true if node_runtime would change this host.
 node_changed() {
-  [ "$(node_sum)" != "$(cat "$STATE_DIR/applied/node" 2>/dev/null)" ]
+  note_differs applied/node "$(node_sum)"
 }
 
 # restart_readers PATH...: see drift.sh.

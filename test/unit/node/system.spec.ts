@@ -81,7 +81,7 @@ describe("scripts of a node", () => {
 
   it("start no time service if another one runs, or if systemd's is masked", async () => {
     const asked = () => host.calls("systemctl").filter((call) => call.startsWith("enable"));
-    host.fake("systemctl", '[ "$*" = "is-active --quiet chrony" ]');
+    host.fake("systemctl", 'case "$*" in is-active*chrony*) ;; *) echo disabled; exit 1 ;; esac');
     await log("node_time");
     assert.deepEqual(asked(), []);
     host.fake("systemctl", 'case "$1" in is-active) exit 3 ;; is-enabled) echo masked; exit 1 ;; esac');
