@@ -36,6 +36,7 @@ preflight_ports() {
 
 # port_users PORT: prints the programs that listen on a TCP port.
 port_users() {
+  # shellcheck disable=SC2034
   local users other_state ours='^$'
   # preflight_programs reports a missing `ss`.
   users=$(ss -Hltnp "sport = :$1" | sed -E 's/.*users:\(\("([^"]*)".*/\1/; t; s/.*/another process/' | sort -u) || true
