@@ -46,7 +46,12 @@ export class ClusterChecks extends pulumi.ComponentResource {
     const { images } = artifactManifest(cluster);
     const script = new RoleScript(
       `${name}-script`,
-      { role: "checks", variables: CHECK_VARIABLES, shell: [LIBRARY, ...CHECK_SCRIPTS].map(shellFile) },
+      {
+        role: "checks",
+        variables: CHECK_VARIABLES,
+        shell: [LIBRARY, ...CHECK_SCRIPTS].map(shellFile),
+        shellAsChecksums: true,
+      },
       { parent: this },
     );
     // oxlint-disable-next-line typescript/no-deprecated -- for the programs that still give it

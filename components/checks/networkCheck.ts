@@ -34,7 +34,7 @@ export class NetworkCheck extends pulumi.ComponentResource {
     const shell = [LIBRARY, DIRECT_SCRIPT, join(__dirname, "scripts", "pod-network.sh")].map(shellFile);
     const script = new RoleScript(
       `${name}-script`,
-      { role: "network", variables: {}, shell },
+      { role: "network", variables: {}, shell, shellAsChecksums: true },
       { parent: this },
     );
     const master = new RemoteHost(`${name}-master`, { host, privateKey, script }, { parent: this });

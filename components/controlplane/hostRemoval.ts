@@ -50,7 +50,12 @@ export class HostRemoval extends pulumi.ComponentResource {
     ];
     const script = new RoleScript(
       `${name}-script`,
-      { role: "removal", variables: timeoutVariables(args.cluster), shell: shell.map(shellFile) },
+      {
+        role: "removal",
+        variables: timeoutVariables(args.cluster),
+        shell: shell.map(shellFile),
+        shellAsChecksums: true,
+      },
       { parent: this },
     );
     const master = new RemoteHost(

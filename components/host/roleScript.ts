@@ -6,6 +6,12 @@ import { renderScript, sha256, type ScriptParts } from "./script";
 /** Definition of a function `phase_NAME` in any of bash's forms, as programs bring shell files of their own. */
 const PHASE_FUNCTION = /^[ \t]*(?:function[ \t]+)?phase_([\w-]+)\s*[({]/gm;
 
+/** Arguments of {@link RoleScript}. */
+export interface RoleScriptArgs extends ScriptParts {
+  /** Whether state and preview have only the checksum of each shell file; by default its text. Pulumi writes the whole state after every step. */
+  readonly shellAsChecksums?: boolean;
+}
+
 /**
  * The script of one role, kept once in the state, so that a preview shows its changed lines once
  * and each host of the role carries only its hash.
@@ -20,7 +26,7 @@ export class RoleScript extends pulumi.ComponentResource {
   private readonly phases: ReadonlySet<string>;
   private file?: pulumi.asset.FileAsset;
 
-  constructor(name: string, args: ScriptParts, opts?: pulumi.ComponentResourceOptions) {
+  constructor(name: string, args: RoleScriptArgs, opts?: pulumi.ComponentResourceOptions) {
     super(
       "ha-kubernetes:index:RoleScript",
       name,
@@ -58,9 +64,12 @@ export class RoleScript extends pulumi.ComponentResource {
   }
 }
 
-/** The shell files, each under the name of its first function, by which a preview shows its changed lines. */
-function shellByName(args: ScriptParts): Record<string, string> {
+/** The shell files, each under the name of its first function, by which a preview shows its changes. */
+function shellByName({ shell, shellAsChecksums = false }: RoleScriptArgs): Record<string, string> {
   return Object.fromEntries(
-    args.shell.map((text, i) => [/^(\w+)\(\) \{/m.exec(text)?.[1] ?? `part${i}`, text]),
+    shell.map((text, i) => [
+      /^(\w+)\(\) \{/m.exec(text)?.[1] ?? `part${i}`,
+      shellAsChecksums ? sha256(text) : text,
+    ]),
   );
 }

@@ -53,7 +53,7 @@ export function scriptOfRole(
   args: RoleArgs,
   parent: pulumi.Resource,
 ): RoleScript {
-  return new RoleScript(name, partsOfRole(cluster, args), { parent });
+  return new RoleScript(name, { ...partsOfRole(cluster, args), shellAsChecksums: true }, { parent });
 }
 
 /** The parts of all roles together with a role's own. */

@@ -85,6 +85,13 @@ describe("resources of a cluster", () => {
     }
   });
 
+  it("keep the hosts' files in the state, but not the package's shell code", async () => {
+    const scripts = (await exampleRun("small")).of(TYPES.scripts);
+    const stored = JSON.stringify(scripts.map(({ inputs }) => inputs));
+    assert.ok(stored.includes("SystemdCgroup = true"));
+    assert.ok(!stored.includes("put_file() {"));
+  });
+
   it("all have a parent but the cluster itself", async () => {
     const run = await exampleRun("small");
     const components = new Set(
