@@ -82,8 +82,8 @@ export class ControlPlane extends HostGroup {
       after: args.after,
       guard: guardOf(args),
       formerNames: { stage: "prepare", apply: "kubeadm" },
-      stage: () => ({
-        parameters: { cluster: pki.clusterId, ...certificates },
+      stage: (host) => ({
+        parameters: { cluster: pki.clusterId, first: originParameters(cluster, host).first, ...certificates },
         secrets: stageSecrets(cluster, args.secrets),
       }),
       apply: (host) => ({
@@ -187,7 +187,10 @@ function masterScript(name: string, cluster: ClusterSpec, parent: pulumi.Resourc
 }
 
 /** Whether the host begins a new cluster, or joins a living one, and the other masters of its time. */
-function originParameters({ origins }: ClusterSpec, { name }: HostSpec): Record<string, string> {
+function originParameters(
+  { origins }: ClusterSpec,
+  { name }: HostSpec,
+): Record<"first" | "joins" | "others", string> {
   const { joined, turn, peers } = origins[name] ?? { joined: true, turn: 0, peers: [] };
   const others = peers.filter((peer) => peer.name !== name).map(({ address }) => address);
   return { first: String(!joined && turn === 0), joins: String(joined), others: others.join(",") };

@@ -11,6 +11,8 @@ own_paths+=(/etc/systemd/system/kubelet-serving-approver.service /usr/local/sbin
 [ -n "${ETCD_ENDPOINTS:-}" ] || own_paths+=(/etc/etcd /usr/local/bin/{etcd,etcdctl,etcdutl})
 
 phase_stage() {
+  # All nodes wait for the first one, so it fetches only kubeadm's images here, and the others in master_build.
+  [ "${param[first]:-}" != true ] || node_is_built || image_pattern='/(kube-(apiserver|controller-manager|scheduler|proxy)|coredns|pause|etcd):'
   node_stage master_preflight
   # kubeadm wants it on each new control plane node.
   node_is_built || step "pull" node_pull coredns
@@ -59,8 +61,22 @@ phase_apply() {
   rm -f "$BEGIN_WITH"
 }
 
-# master_build: makes this host a master of the cluster that answers at the endpoint, or the first master of a new one.
+# master_build: makes this host a control plane node. The first one fetches its remaining images while kubeadm waits for the control plane.
 master_build() {
+  local job
+  if [ "${param[first]}" != true ]; then
+    init_or_join
+    return
+  fi
+  # Silent, as kubeadm's errors are read from the log. After a failure the second attempt reports it.
+  node_fetch_images >/dev/null 2>&1 3>&1 4>&1 &
+  job=$!
+  init_or_join
+  wait "$job" || node_fetch_images
+}
+
+# init_or_join: joins the cluster that answers at the endpoint, or begins a new one.
+init_or_join() {
   # kubeadm refuses a host with the files of a run that was killed.
   [ ! -e "$STATE_DIR/kubeadm-started" ] || step "reset" master_reset
   if cluster_found; then

@@ -4,6 +4,18 @@ set -euo pipefail
 
 # Words of a failed pull that no further attempt changes.
 readonly PULL_REFUSED='not found|unauthorized|denied|forbidden|x509|no space left'
+# Pattern of the role's images that this phase fetches.
+image_pattern=.
+
+# node_fetch_images: imports what the bundle has, and pulls what the node's programs still lack.
+node_fetch_images() {
+  step "images" node_images
+  step "pull" node_pull
+}
+
+images_to_fetch() {
+  embedded images | grep -E "$image_pattern"
+}
 
 # node_images: imports this role's images from the bundle. Without a bundle containerd pulls images when a pod starts.
 node_images() {
@@ -24,7 +36,7 @@ node_images() {
 # wanted IMAGES: true if this role needs one of these images. A name without a tag in its list stands for any tag.
 wanted() {
   local image
-  [ -n "${role_images:-}" ] || role_images=$'\n'$(embedded images)$'\n'
+  [ -n "${role_images:-}" ] || role_images=$'\n'$(images_to_fetch)$'\n'
   for image in $1; do
     [[ $role_images != *$'\n'"$image"$'\n'* && $role_images != *$'\n'"${image%:*}"$'\n'* ]] || return 0
   done
@@ -38,7 +50,7 @@ node_pull() {
   local present image
   # A containerd that does not answer may be what the node's turn repairs.
   present=$(ctr -n k8s.io images list -q) || return 0
-  for image in $(embedded images | grep -E "/(kube-(apiserver|controller-manager|scheduler|proxy|router)|pause|etcd${1:+|$1}):"); do
+  for image in $(images_to_fetch | grep -E "/(kube-(apiserver|controller-manager|scheduler|proxy|router)|pause|etcd${1:+|$1}):"); do
     [[ $'\n'$present$'\n' == *$'\n'"$image"$'\n'* ]] || pull_image "$image"
   done
 }

@@ -32,8 +32,7 @@ node_stage() {
     node_sum | put_file "$STATE_DIR/applied/node" 0600
   fi
   step "registries" node_registries
-  step "images" node_images
-  step "pull" node_pull
+  node_fetch_images
   # After a boot kube-router has no routes to other nodes yet. It writes this file again when it has them, and pods start then.
   [ "$(built_with network.cni)" = none ] ||
     echo 'r! /etc/cni/net.d/10-kuberouter.conflist' | put_file /etc/tmpfiles.d/ha-kubernetes.conf 0644
