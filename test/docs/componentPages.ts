@@ -87,15 +87,28 @@ function component(
       file: relative(ROOT, source.fileName),
       token,
       meaning: documentation(declaration),
-      args: interfaces
-        .filter((one) => one.name.text === argsType)
-        .flatMap((one) => one.members.filter(ts.isPropertySignature).filter(isCurrent).map(member)),
+      args: propertiesOf(argsType, interfaces).filter(isCurrent).map(member),
       outputs: declaration.members
         .filter(ts.isPropertyDeclaration)
         .filter(isPublic)
         .filter(isCurrent)
         .map(member),
     },
+  ];
+}
+
+/** The properties of an interface, the inherited ones first. Any other type is an error, as the page would lack arguments. */
+function propertiesOf(
+  name: string | undefined,
+  interfaces: readonly ts.InterfaceDeclaration[],
+): ts.PropertySignature[] {
+  const declaration = interfaces.find((one) => one.name.text === name);
+  if (!declaration)
+    throw new Error(`${name} is no interface of an exported file, so its properties can't be listed`);
+  const bases = declaration.heritageClauses?.flatMap(({ types }) => types) ?? [];
+  return [
+    ...bases.flatMap((base) => propertiesOf(base.getText(), interfaces)),
+    ...declaration.members.filter(ts.isPropertySignature),
   ];
 }
 

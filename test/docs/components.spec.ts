@@ -24,6 +24,11 @@ describe(FILE, () => {
       assert(names.includes(name), name);
   });
 
+  it("lists inherited arguments", () => {
+    const { args = [] } = components().find(({ name }) => name === "RoleScript") ?? {};
+    assert(args.some(({ name }) => name === "variables"));
+  });
+
   for (const { name, token, meaning, args, outputs } of components()) {
     it(`${name} carries its own name in its token, and a sentence everywhere`, () => {
       assert.equal(token, `ha-kubernetes:index:${name}`);
