@@ -127,7 +127,7 @@ program
   .command("hosts")
   .description("measures what the clients of a cluster notice while a host is replaced")
   .option("--runs <n>", "replacements of each kind", count, 5)
-  .addOption(new Option("--only <kind>", "the only kind of host to replace").choices(Object.keys(KINDS)))
+  .option("--only <kind>", `the only kind of host to replace: ${Object.keys(KINDS).join(", ")}`, hostKind)
   .addOption(rateOption())
   .addOption(saveOption().conflicts("only"))
   .action(hosts);
@@ -259,4 +259,11 @@ function count(text: string): number {
   if (!Number.isInteger(value) || value < 1)
     throw new InvalidArgumentError("It must be a whole number, at least 1.");
   return value;
+}
+
+/** A key of KINDS; "master" is the older spelling of "control-plane". */
+function hostKind(typed: string): string {
+  const kind = typed.replace(/master$/, "control-plane");
+  if (Object.hasOwn(KINDS, kind)) return kind;
+  throw new InvalidArgumentError(`Allowed choices are ${Object.keys(KINDS).join(", ")}.`);
 }

@@ -22,7 +22,7 @@ export class CpuMeter {
   ) {
     if (!existsSync(join(groups, "cpuacct.usage")))
       throw new Error(
-        `processor time can't be measured: ${groups} is no controller of cgroup v1. ` +
+        `CPU time can't be measured: ${groups} is no controller of cgroup v1. ` +
           "Next: boot this machine with systemd.unified_cgroup_hierarchy=0, or run the benchmark on another one",
       );
     // Outside of the lab's own group, which is removed with the lab.

@@ -24,7 +24,7 @@ program
   )
   .addOption(new Option("--topology <topology>", "where etcd runs").choices(["stacked", "external"]))
   .option("--kubernetes <version>", "1.35.8, 1.36.4 or 1.37.2; another one upgrades the present cluster")
-  .option("--masters <n>", "control plane nodes", count)
+  .option("--control-planes, --masters <n>", "control plane nodes; --masters is the older name", count)
   .option("--workers <n>", "dedicated workers", count)
   .addOption(
     new Option("--cni <cni>", "pod network; calico needs --charts, and without internet --images").choices([

@@ -68,7 +68,7 @@ export function backupReport({ without, during, seconds }: BackupRun): string {
 async function leaderOf(lab: Lab): Promise<string> {
   const leads = `${ETCDCTL_ENV}; etcdctl endpoint status -w json | jq '.[0].Status | .leader == .header.member_id'`;
   for (const host of MEMBERS) if ((await runOnHost(lab, host, leads)) === "true") return host;
-  throw new Error("no member of etcd leads");
+  throw new Error("etcd has no leader");
 }
 
 async function generateLoad(lab: Lab): Promise<Answers> {

@@ -15,8 +15,8 @@ import { lineOf, workerSeconds, type Exchange, type Kind } from "./figures";
 
 /** Two hosts of each role that take turns in the config. Clients call the Service at m1, which stays. */
 const PAIRS: Readonly<Record<Kind, readonly [string, string]>> = {
-  "dead-master": ["m2", "m4"],
-  master: ["m2", "m4"],
+  "dead-control-plane": ["m2", "m4"],
+  "control-plane": ["m2", "m4"],
   etcd: ["e1", "e4"],
   "load-balancer": ["lb1", "lb3"],
   worker: ["w3", "w4"],
@@ -54,7 +54,7 @@ export async function measureExchanges(
       const [leaves, joins] = inConfig.has(one) ? [one, other] : [other, one];
       progress.say(`== run ${run} of ${runs}: ${joins} replaces ${leaves} (${kind})`);
       await addHost(lab, joins, WITH_SPARES);
-      if (kind === "dead-master") await loseHost(lab, leaves);
+      if (kind === "dead-control-plane") await loseHost(lab, leaves);
       else await deleteLines(lab, leaves);
       const timedUp = async () => {
         const start = performance.now();
@@ -71,7 +71,7 @@ export async function measureExchanges(
       };
       progress.say(lineOf(exchange));
       onResult(exchange);
-      if (kind === "dead-master") {
+      if (kind === "dead-control-plane") {
         await deleteLines(lab, leaves);
         await pulumiUp(lab, engine, progress);
       }

@@ -4,8 +4,8 @@ import { secondsOf, spread } from "../figures";
 
 /** Kinds of exchanges, with their names in the report. */
 export const KINDS = {
-  "dead-master": "dead control plane node",
-  master: "control plane node",
+  "dead-control-plane": "dead control plane node",
+  "control-plane": "control plane node",
   etcd: "etcd member",
   "load-balancer": "load balancer",
   worker: "worker",

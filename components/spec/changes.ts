@@ -173,7 +173,7 @@ export const SETTINGS: readonly Setting[] = [
   setting("registries", "by up", "for images that are pulled from then on"),
   setting("ssh", "by up", "`up` itself reaches the hosts by it"),
   setting("storage", "by up", `${OBJECTS}; volumes stay where they are`),
-  setting("storage.localPath.folder", "on new volumes", "volumes stay where they are"),
+  setting("storage.localPath.directory", "on new volumes", "volumes stay where they are"),
   setting("monitoring", "by up", OBJECTS),
   setting("monitoring.volumeGiB", "on new volumes", "[enlarge the others](monitoring.md) first"),
   setting("logs", "by up", OBJECTS),

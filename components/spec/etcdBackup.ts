@@ -1,4 +1,6 @@
 import { z } from "zod";
+import { isGroup } from "./acceptedParts";
+import { directoryKeys, oneDirectory, withFolder } from "./directoryKeys";
 import { error, warning, type Rule, type RuleProblem } from "./rules";
 import { backupBucketSchema, withoutTls } from "./s3";
 import type { ClusterConfig } from "./schema";
@@ -41,10 +43,19 @@ export const etcdBackupSchema = z
         port: port().default(22).meta(about("Its ssh port.")),
         user: text(checkStoreUser).meta(about("User on it.")),
         hostKey: hostKey().meta(about("Its public host key, as `hosts[].ssh.hostKey`.")),
-        folder: text(checkShare).meta(about("Directory on that host; never share one between clusters.")),
+        ...directoryKeys(
+          checkShare,
+          about("Directory on that host; never share one between clusters.", "required"),
+        ),
         privateKeySecret: secretName("etcdBackupKey").meta(
           about("Name of the secret config key that holds the user's private key; use a dedicated one."),
         ),
+      })
+      .check(oneDirectory)
+      .refine(({ directory, folder }) => directory !== undefined || folder !== undefined, {
+        path: ["directory"],
+        // Also if other keys have faults, so that all are reported at once.
+        when: ({ value }) => isGroup(value),
       })
       .optional()
       .meta(about("Remote store: a directory on another host, over SFTP.", "none")),
@@ -72,7 +83,7 @@ export function etcdBackupSpec(backup: z.output<typeof etcdBackupSchema>, cluste
   const store = passwordSecret !== undefined &&
     (s3 ?? ssh) && {
       ...(s3 && { s3: { ...s3, prefix: s3.prefix ?? `etcd/${cluster}` } }),
-      ...(ssh && { ssh }),
+      ...(ssh && { ssh: withFolder(ssh) }),
       passwordSecret,
     };
   return { everyMinutes, localGiB, keepDays, ...(store && { store }) };

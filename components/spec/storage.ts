@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { directoryKeys, oneDirectory, withFolder } from "./directoryKeys";
 import { error, type RuleProblem } from "./rules";
 import type { ClusterConfig } from "./schema";
 import { about, secretName, text, type DeepReadonly } from "./schemaHelpers";
@@ -38,6 +39,9 @@ const nfsSchema = z.strictObject({
     .meta(about("Options of the mounts.")),
 });
 
+/** Where Linux keeps the data of programs (FHS 3.0, 5.8), and no other program's own. */
+const LOCAL_PATH = "/var/lib/local-path";
+
 /** Section `storage`. */
 export const storageSchema = z
   .strictObject({
@@ -47,11 +51,15 @@ export const storageSchema = z
           .boolean()
           .default(true)
           .meta(about("Class `local-path`, and `fast-ssd` if Ceph is not configured.")),
-        folder: text(checkFolder)
-          // Where Linux keeps the data of programs (FHS 3.0, 5.8), and no other program's own.
-          .default("/var/lib/local-path")
-          .meta(about("Directory for local volumes on every worker, ideally a dedicated disk.")),
+        ...directoryKeys(
+          checkFolder,
+          about(
+            "Directory for local volumes on every worker, ideally a dedicated disk.",
+            `\`${LOCAL_PATH}\``,
+          ),
+        ),
       })
+      .check(oneDirectory)
       .prefault({})
       .meta(about("Volumes on the workers' own disks; each stays on its worker.")),
     ceph: cephSchema.optional().meta(about("Class `ceph-rbd-ssd`: volumes on your Ceph cluster.", "none")),
@@ -73,12 +81,18 @@ export type CephSpec = DeepReadonly<z.output<typeof cephSchema>>;
 export type NfsSpec = DeepReadonly<z.output<typeof nfsSchema>>;
 
 /** Volumes of the cluster's workloads; without a `defaultClass`, claims that name no class wait for ever. */
-export type StorageSpec = DeepReadonly<z.output<typeof storageSchema>>;
+export type StorageSpec = DeepReadonly<
+  Omit<z.output<typeof storageSchema>, "localPath"> & { localPath: { enabled: boolean; folder: string } }
+>;
 
 /** The section with every default. */
 export function storageSpec(storage: z.output<typeof storageSchema>): StorageSpec {
   const defaultClass = storage.defaultClass ?? classesOn(storage)[0];
-  return { ...storage, ...(defaultClass && { defaultClass }) };
+  return {
+    ...storage,
+    localPath: withFolder(storage.localPath, LOCAL_PATH),
+    ...(defaultClass && { defaultClass }),
+  };
 }
 
 /** Port of Ceph's messenger v2 (IANA, docs.ceph.com, msgr2): the kernel's client speaks v1 unless each map tells it otherwise. */

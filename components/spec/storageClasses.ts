@@ -8,7 +8,9 @@ export function classesOn({
   ceph,
   localPath,
   nfs,
-}: Pick<StorageSpec, "ceph" | "localPath" | "nfs">): (typeof STORAGE_CLASSES)[number][] {
+}: Pick<StorageSpec, "ceph" | "nfs"> & {
+  localPath: { enabled: boolean };
+}): (typeof STORAGE_CLASSES)[number][] {
   const on = {
     "ceph-rbd-ssd": ceph !== undefined,
     "local-path": localPath.enabled,

@@ -1,4 +1,4 @@
-# parseCluster judges whole clusters, so all hosts are named here; this program builds on the etcd hosts only.
+# parseCluster checks whole clusters, so all hosts are named here; this program builds on the etcd hosts only.
 # The host keys are the examples of ../../Pulumi.dev.yaml.
 config:
   reuse:cluster:

@@ -63,7 +63,7 @@ export async function reachableHosts(
   if (hosts.access.topology === "external") return { ...reachable, masters: installed };
   if (installed.length < quorum(members.length))
     throw new Error(
-      "most control plane nodes were reinstalled, so there is no etcd to restore into. Next: docs/operations/masters-lost.md",
+      "most control plane nodes were reinstalled, so there is no etcd to restore into. Next: docs/operations/disaster-recovery.md",
     );
   return { ...reachable, masters: installed, members: installed };
 }

@@ -87,7 +87,7 @@ function allExchanged(
   const cure =
     living.length > 0
       ? `keep ${living.at(-1)} for now, and replace it with the next pulumi up`
-      : "read docs/operations/masters-lost.md";
+      : "read docs/operations/disaster-recovery.md";
   const value = hosts.map(({ name, address }) => `${name} ${address}`).join(", ");
   return [{ path: HOST_LISTS[role], value, message, cure }];
 }

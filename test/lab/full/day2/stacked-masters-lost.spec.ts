@@ -90,7 +90,7 @@ describe("masters with stacked etcd that lose their data", () => {
     assert.equal(code, 3, output);
     assert.match(
       output,
-      /most control plane nodes were reinstalled.* Next: docs\/operations\/masters-lost\.md/,
+      /most control plane nodes were reinstalled.* Next: docs\/operations\/disaster-recovery\.md/,
     );
     await etcdctl("m3", "snapshot save /root/snapshot.db >&2");
     const snapshot = await runOn("m3", "base64 -w0 /root/snapshot.db");
