@@ -169,7 +169,7 @@ async function bench({ runs, addOnRuns = runs, variant, save }: Options): Promis
       if (wanted("by-hand"))
         await stage("by-hand script", scripts, () => measureScript(lab, cpuMeter, progress));
       if (wanted("services") && i > runs - addOnRuns)
-        await stage("`up` with all services", upsWithServices, () => measureAddOns(lab, cpuMeter, progress));
+        await stage("`up` with all add-ons", upsWithServices, () => measureAddOns(lab, cpuMeter, progress));
     }
   } finally {
     clearTimeout(limit);

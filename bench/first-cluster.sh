@@ -27,4 +27,4 @@ while IFS= read -r line; do
 done < <(with_empty_caches npm run --silent lab -- up --programs compile 2>&1)
 all=$((SECONDS - from))
 awk -v k="$kubernetes" -v c="$core" -v a="$all" 'BEGIN {
-  printf "Kubernetes alone: %d s\nusable cluster: %d s, %.1f x\nall services: %d s, %.1f x\n", k, c, c / k, a, a / k }'
+  printf "Kubernetes alone: %d s\nusable cluster: %d s, %.1f x\nall add-ons: %d s, %.1f x\n", k, c, c / k, a, a / k }'

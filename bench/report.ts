@@ -48,7 +48,7 @@ export function traces({ ups, scripts, upsWithServices }: Runs): string {
   }
   if (upsWithServices.length > 0) {
     const run = medianRun(upsWithServices, ({ total }) => total);
-    parts.push("## `up` with all services, the median run\n", block(trace(run.steps)), criticalPathText(run));
+    parts.push("## `up` with all add-ons, the median run\n", block(trace(run.steps)), criticalPathText(run));
   }
   if (scripts.length > 0) {
     const run = medianRun(scripts, ({ total }) => total);

@@ -57,7 +57,7 @@ program
   .addOption(
     new Option(
       "--without <part...>",
-      "parts to leave out, whose programs are not built either; none: leave nothing out",
+      "parts to leave out, whose binaries are not built either; none: leave nothing out",
     ).choices([...PARTS, "none"]),
   )
   .action(({ without, ...shape }: Partial<Omit<Shape, "without">> & { without?: (Part | "none")[] }) =>

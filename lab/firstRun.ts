@@ -29,7 +29,7 @@ export async function choosePrograms(
     (!present && pinned && (await upstreamAnswers()) ? "download" : "compile");
   if (programs === "compile" && (await outcomeOf("bash", ["-c", "command -v go"])).code !== 0)
     throw new Error(
-      "the lab has to compile its programs, but this machine has no Go. Next: install Go 1.21 or later; or, on amd64 with internet: npm run lab -- up --programs download",
+      "the lab has to compile its binaries, but this machine has no Go. Next: install Go 1.21 or later; or, on amd64 with internet: npm run lab -- up --programs download",
     );
   return programs;
 }
@@ -55,10 +55,10 @@ function announce(progress: Progress, corePrograms: boolean, servicePrograms: bo
   const line = (seconds: number, text: string) =>
     progress.say(`  about ${String(Math.ceil((seconds * factor) / 60)).padStart(2)} min  ${text}`);
   progress.say(
-    "The first run on a machine compiles the lab's programs. The steps, at the machine's present speed:",
+    "The first run on a machine compiles the lab's binaries. The steps, at the machine's present speed:",
   );
-  if (corePrograms) line(SECONDS.corePrograms, "compile the cluster's programs");
+  if (corePrograms) line(SECONDS.corePrograms, "compile the cluster's binaries");
   line(SECONDS.cluster, "boot the hosts and build the cluster, which can be used from then on");
-  if (servicePrograms) line(SECONDS.servicePrograms, "compile the programs of monitoring, logs and backup");
-  if (servicePrograms) line(SECONDS.services, "add these services and the samples to the cluster");
+  if (servicePrograms) line(SECONDS.servicePrograms, "compile the binaries of monitoring, logs and backup");
+  if (servicePrograms) line(SECONDS.services, "install these add-ons and the samples");
 }

@@ -109,7 +109,7 @@ export function hostsOf(shape: Shape): ShapeHost[] {
 
 /**
  * A host's share of the machine's processors when all hosts are busy, as a multiple of the kernel's default. With equal
- * shares of two processors, API servers needed longer for a TLS handshake than the load balancers' checks wait, which broke
+ * shares of two processors, API servers need longer for a TLS handshake than the load balancers' checks wait, which breaks
  * the connections of a running `up`. With a much larger share for masters, the workers get too little. Load balancers use
  * little, but each connection waits for them. All wait for an emulated host, but twice its share would starve their API servers.
  */

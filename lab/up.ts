@@ -187,7 +187,7 @@ export async function up(lab: Lab, wanted: Partial<Shape>): Promise<void> {
 }
 
 const SERVICES_FOLLOW = `
-Now the services are added: monitoring, logs, backup and samples. Ctrl-C stops this without harm to the cluster, and
+Now the add-ons are installed: monitoring, logs, backup and samples. Ctrl-C stops this without harm to the cluster, and
 npm run lab continues.
 `;
 

@@ -15,7 +15,7 @@ export interface ClusterChecksArgs {
   cluster: ClusterSpec;
   /** Private ssh key; absent: the agent of SSH_AUTH_SOCK. */
   privateKey?: pulumi.Input<string>;
-  /** Resources that are checked: nodes, network and services. */
+  /** Resources that are checked: nodes, network and add-ons. */
   after: pulumi.Resource[];
   /** @deprecated Give `privateKey`: the ssh key is all that the checks take from the `ControlPlane`. */
   controlPlane?: { readonly privateKey: pulumi.Input<string> | undefined };

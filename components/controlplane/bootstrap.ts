@@ -89,7 +89,7 @@ function joinerMay(rules: readonly Rule[], namespace?: string): object[] {
 
 /**
  * Objects that the first master creates after `kubeadm init`: the joiner's rights to create join tokens and to take a Lease before a worker
- * joins or restarts, a policy that limits the joiner to Secrets of type bootstrap.kubernetes.io/token, and a ConfigMap that marks the
+ * joins, a policy that limits the joiner to Secrets of type bootstrap.kubernetes.io/token, and a ConfigMap that marks the
  * initialisation as complete.
  */
 export const BOOTSTRAP_OBJECTS = [
@@ -106,7 +106,7 @@ export const BOOTSTRAP_OBJECTS = [
     ],
     OWN_NAMESPACE,
   ),
-  // Workers count the nodes, as a tenth of them may restart at the same time.
+  // Worker scripts of earlier releases count the nodes before a restart.
   ...joinerMay([{ apiGroups: [""], resources: ["nodes"], verbs: ["list"] }]),
   // Without "get" the joiner can't read any Secret, not even its own.
   ...joinerMay([{ apiGroups: [""], resources: ["secrets"], verbs: ["create", "delete"] }], "kube-system"),

@@ -66,8 +66,8 @@ export function kubeRouterArgs({ network }: Pick<ClusterSpec, "network">): strin
     "--run-router=true",
     "--run-firewall=true",
     "--run-service-proxy=false",
-    // start.sh masquerades instead. kube-router does so by a list of the nodes' pod networks, which lacked a new node for ten minutes (seen
-    // with 2.1.0): NetworkPolicies on that node saw the address of a node instead of the pod's.
+    // start.sh masquerades instead. kube-router does so by a list of the nodes' pod networks, which in 2.1.0 can lack a new node for ten
+    // minutes: NetworkPolicies on that node then see the address of a node instead of the pod's.
     "--enable-pod-egress=false",
     ...overlayArgs(network.encapsulation),
     // While kube-router restarts on a node, the other nodes keep their routes to that node, for up to 90 s (the default).

@@ -58,7 +58,7 @@ export const PRE_STOP_SECONDS = 15;
 
 /**
  * Timing of liveness probes: the kubelet restarts a container after a minute without an answer, and waits 5 s for each. With the defaults
- * (three probes, 1 s each) busy hosts restart healthy containers, a dozen in one build, and the restarts make the hosts busier.
+ * (three probes, 1 s each) busy hosts restart healthy containers, and the restarts make the hosts busier.
  */
 export const LIVENESS = { periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 };
 

@@ -11,7 +11,7 @@ const CERTIFICATES = "the package issues and renews the certificates and keys";
 const OF_ALL: Owned = [
   ["bind-address|secure-port", "load balancers, probes and Prometheus connect there"],
   ["tls-cert-file|tls-private-key-file|cert-dir|client-ca-file|requestheader-.*", CERTIFICATES],
-  ["help|version|write-config-to", "the program would exit at once"],
+  ["help|version|write-config-to", "the process would exit at once"],
 ];
 
 const OF_CLIENTS: Owned = [
@@ -83,7 +83,7 @@ function checkValue(name: string, value: string): ValueError | undefined {
   // Hosts replace @host@ and the like in kubeadm's config, and the kubelet $(NAME) in a pod's command.
   if (/\p{Cc}|@\w+@|\$[($]/u.test(value))
     return {
-      message: "has a line break, @NAME@, $( or $$, which would not reach the program as written",
+      message: "has a line break, @NAME@, $( or $$, which would not reach the process as written",
       cure: "write one line without them",
     };
   const plugins = name === "disable-admission-plugins" ? value.split(",").map((one) => one.trim()) : [];

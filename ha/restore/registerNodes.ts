@@ -49,7 +49,7 @@ export async function registerNodes(
 }
 
 /**
- * Replaces the policies of the release that took the snapshot. Then deletes the restored marks by which `pulumi up` had once removed hosts that
+ * Replaces the policies of the release that took the snapshot. Then deletes the restored marks by which `pulumi up` removed hosts that
  * have joined again: the API refuses their nodes.
  */
 async function admitNodes(master: Remote, names: readonly string[]): Promise<void> {

@@ -91,7 +91,7 @@ start() {
   (
     join_supervisor "$BASHPID" "$group"
     # All hosts together compete with every session of the machine, such as those of pulumi and the tests. With the default weight API servers
-    # waited for a processor for up to a second.
+    # wait for a CPU for up to a second.
     weigh lab 16
     [[ ! -e $dir/weight ]] || weigh "$group" "$(<"$dir/weight")"
     printf '%s\n' "$BASHPID" >"$dir/pid"

@@ -124,7 +124,7 @@ phase_change_etcd() {
   restarting=(kube-apiserver etcd)
   step "pull" node_pull
   trial_begin etcd static_pods_restart
-  step "etcd's programs" install_tar etcd /usr/local/bin
+  step "etcd's binaries" install_tar etcd /usr/local/bin
   step "end" static_pods_end
   give etcd.yaml
   step "start" static_pods_start || static_pods_failed

@@ -20,7 +20,7 @@ phase_stage() {
   if [ -z "$ETCD_ENDPOINTS" ]; then
     # kubeadm sets this mode only if it makes the folder itself.
     install -d -m 0700 /var/lib/etcd
-    step "etcd's programs" stacked_programs
+    step "etcd's binaries" stacked_programs
     step "restore packages" restore_packages
   fi
   step "firewall packages" host_firewall_packages

@@ -244,7 +244,7 @@ checked_file() {
     cat "$LOG_DIR/check"
     rm -f "$new"
     die "the new $path is refused: $(grep -iE 'alert|error|unknown|invalid|line' "$LOG_DIR/check" | head -n 1 | cut -c1-200)" \
-      "a wrong value in the stack's config, or a version of the program that ha-kubernetes does not support" \
+      "a wrong value in the stack's config, or a version of the binary that ha-kubernetes does not support" \
       "read $LOG_DIR/check on the host; the service still runs with its old config"
   fi
   put_file "$path" "$mode" <"$new"

@@ -48,7 +48,7 @@ preflight_programs() {
   for name in "$@"; do
     command -v "$name" >/dev/null || missing+=("$name")
   done
-  [ "${#missing[@]}" -eq 0 ] || problem "the programs ${missing[*]} are missing" "a minimal installation" \
+  [ "${#missing[@]}" -eq 0 ] || problem "the commands ${missing[*]} are missing" "a minimal installation" \
     "on the host: apt-get install curl openssl tar iproute2"
 }
 

@@ -35,7 +35,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.node }} uses {{ $value | printf "%.0f" }} % of its memory'
-          description: "Above 85 % for 5 minutes; when the memory is used up, the kernel kills programs. Next: kubectl top pods -A --sort-by=memory."
+          description: "Above 85 % for 5 minutes; when the memory is used up, the kernel kills processes. Next: kubectl top pods -A --sort-by=memory."
       - alert: NodeDiskAlmostFull
         expr: 100 * (1 - node_filesystem_avail_bytes{fstype!~"tmpfs|overlay|squashfs"} / node_filesystem_size_bytes{fstype!~"tmpfs|overlay|squashfs"}) > 85
         for: 5m

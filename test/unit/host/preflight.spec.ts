@@ -72,7 +72,7 @@ describe("preflight.sh", () => {
       await passes("preflight_programs bash cat");
       assert.equal(
         await refused("preflight_programs bash no-such-1 no-such-2"),
-        "h1: the programs no-such-1 no-such-2 are missing. Likely cause: a minimal installation. " +
+        "h1: the commands no-such-1 no-such-2 are missing. Likely cause: a minimal installation. " +
           "Next: on the host: apt-get install curl openssl tar iproute2.\n",
       );
     });

@@ -62,7 +62,7 @@ NodeHighMemory:
     at: 6m
     labels: { severity: warning, node: w1, instance: "w1:9100" }
     summary: "w1 uses 86 % of its memory"
-    description: "Above 85 % for 5 minutes; when the memory is used up, the kernel kills programs. Next: kubectl top pods -A --sort-by=memory."
+    description: "Above 85 % for 5 minutes; when the memory is used up, the kernel kills processes. Next: kubectl top pods -A --sort-by=memory."
   below:
     series:
       'node_memory_MemAvailable_bytes{node="w1",instance="w1:9100"}': "16x40"
