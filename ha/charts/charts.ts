@@ -13,6 +13,7 @@ export function addCharts(program: Command): void {
       "after",
       `
 A chart whose checksum the package does not bring is pinned in charts/SHA256SUMS at its first download: commit that file.
+Without @VERSION, the other versions in that file are downloaded too, if they are missing.
 
 Examples:
   $ ha charts

@@ -6,7 +6,7 @@ set -euo pipefail
 #   fetch-charts.sh [NAME[@VERSION]...] [BASE]
 #
 # NAME: a chart in charts.txt; default: all of them.
-# VERSION: another one than that of charts.txt.
+# VERSION: default: that of charts.txt, and those that the project has pinned but lacks.
 # BASE: URL of a mirror with the same paths, for example https://mirror.example.com; default: upstream's servers.
 # A file that the project or else the package has pinned must have that sha256.
 # Any other file is pinned as it was downloaded: compare its sum with upstream's, and commit it.
@@ -40,8 +40,24 @@ main() {
     [[ ${#names[@]} -eq 0 || " ${names[*]} " == *" $name "* ]] || continue
     wanted=${versions[$name]:-$version} wanted=${wanted#v}
     fetch_chart "$base/${address//$version/$wanted}" "${file//$version/$wanted}" "$wanted" "https://$index" || failed=1
+    [ -z "${versions[$name]:-}" ] || continue
+    for wanted in $(missing_versions "$file" "$version"); do
+      # A pin can outlive its use, and its file on a mirror. `up` refuses if a chart that it needs is missing.
+      fetch_chart "$base/${address//$version/$wanted}" "${file//$version/$wanted}" "$wanted" "https://$index" ||
+        echo "Continuing without $name@$wanted. If no stack uses it, delete its line in charts/SHA256SUMS." >&2
+    done
   done <<<"$known"
   exit "$failed"
+}
+
+# missing_versions FILE VERSION: the other versions of this chart that the project has pinned, and whose files are not there.
+missing_versions() {
+  local file
+  awk '{ print $2 }' charts/SHA256SUMS | while read -r file; do
+    if [[ $file != "$1" && ! -e charts/$file && $file =~ ^"${1%"$2"*}"([0-9]+\.[0-9]+\.[0-9]+)\.tgz$ ]]; then
+      echo "${BASH_REMATCH[1]}"
+    fi
+  done
 }
 
 # fetch_chart URL FILE VERSION INDEX

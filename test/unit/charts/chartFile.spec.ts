@@ -145,6 +145,27 @@ describe("a chart on this machine", () => {
       assert.match(fetch("tigera-operator@latest").stderr, /three numbers/);
     });
 
+    it("downloads the other versions that the project has pinned, as a fresh clone needs them", () => {
+      const chart = chartOf("tigera-operator", "3.32.1");
+      const file = { path: join(folder, "charts", chart.file) };
+      publish("chart");
+      publishAt(RELEASE.replace("3.31.7", "3.32.1"), chart.file, "newer");
+      fetch("tigera-operator@3.32.1");
+      assert(!existsSync(path));
+      rmSync(file.path);
+      assert.equal(fetchCalico().status, 0);
+      assert.equal(verifyChart(chart, file).sha256, sha256("newer"));
+      assert.equal(verify({ path }).sha256, sha256("chart"));
+    });
+
+    it("only warns of such a version that the mirror no longer has", () => {
+      writeFileSync(join(folder, "charts", "SHA256SUMS"), `${sha256("old")}  tigera-operator-v3.30.0.tgz\n`);
+      publish("chart");
+      const { status, stderr } = fetchCalico();
+      assert.equal(status, 0);
+      assert.match(stderr, /v3\.30\.0\.tgz can't be fetched/);
+    });
+
     it("accepts the same file again, and pins it once", () => {
       publish("chart");
       fetchCalico();
