@@ -152,7 +152,7 @@ describe("a new worker with a fault", () => {
     const { steps } = await up();
     const commands = steps.filter(({ type }) => type.startsWith("command:")).map(({ name }) => name);
     assert(
-      commands.every((name) => name.includes("w4") || /-(check|remove)$/.test(name)),
+      commands.every((name) => name.includes("w4") || /-(check|network|remove)$/.test(name)),
       `commands of other hosts: ${commands.join(", ")}`,
     );
     await eventually(30, async () =>
