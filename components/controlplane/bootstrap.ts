@@ -106,7 +106,7 @@ export const BOOTSTRAP_OBJECTS = [
     ],
     OWN_NAMESPACE,
   ),
-  // Worker scripts of earlier releases count the nodes before a restart.
+  // A removed worker that returns asks whether its node is gone (node_rejoin).
   ...joinerMay([{ apiGroups: [""], resources: ["nodes"], verbs: ["list"] }]),
   // Without "get" the joiner can't read any Secret, not even its own.
   ...joinerMay([{ apiGroups: [""], resources: ["secrets"], verbs: ["create", "delete"] }], "kube-system"),

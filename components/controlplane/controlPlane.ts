@@ -1,7 +1,8 @@
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
-import { BACKUP_SCRIPT, backupFiles, backupParameters, backupSecrets, backupVariables } from "../etcd/backup";
+import { BACKUP_SCRIPT, backupFiles, backupSecrets, backupVariables } from "../etcd/backup";
+import { backupParameters } from "../etcd/backupTurns";
 import { etcdEndpoints, IDENTITY_SCRIPT, MEMBER_SCRIPTS, STACKED_ETCDCTL_ENV } from "../etcd/config";
 import { firewallFiles, HostGroup, scriptOfRole, shellFile, type RemoteHost } from "../host";
 import { proxySecrets } from "../host/egress";

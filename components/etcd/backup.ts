@@ -7,8 +7,7 @@ import { shellFile } from "../host/script";
 import { s3Credentials } from "../objects/s3";
 import { namedSecret, type NamedSecrets } from "../objects/secrets";
 import { etcdRole } from "../spec/hosts/etcdHosts";
-import { PROFILES } from "../spec/profiles";
-import type { ClusterSpec, EtcdBackupStore, HostSpec } from "../spec/types";
+import type { ClusterSpec, EtcdBackupStore } from "../spec/types";
 
 /** Shell file that installs the backup on etcd hosts and masters. */
 export const BACKUP_SCRIPT = join(__dirname, "scripts/install-backup.sh");
@@ -75,35 +74,6 @@ export function backupFiles(cluster: ClusterSpec, role: Role): Record<string, st
     "verify.service": unit("verify", "Proves the newest saved copy of etcd, and lets go of old ones"),
     "verify.timer": timer("@verify_at@", 60),
   };
-}
-
-/** Parameters of one host: the times of its backups. The hosts take turns, so that no two begin at the same time. */
-export function backupParameters(
-  { etcd, profile, origins }: ClusterSpec,
-  { name, role }: HostSpec,
-): Record<string, string> {
-  const turn = origins[name]?.turn;
-  if (etcd.backup === undefined || turn === undefined) return {};
-  const turns = PROFILES[profile][role === "etcd" ? "etcdMembers" : "masters"].max;
-  return {
-    turn: String(turn),
-    backup_at: turnOf(etcd.backup.everyMinutes, turn, turns),
-    verify_at: turnOf(1440, turn, turns),
-  };
-}
-
-/**
- * Start times, in systemd's format, of a job that each of `count` hosts runs every `minutes`, spread evenly over the interval.
- *
- * @see https://www.freedesktop.org/software/systemd/man/latest/systemd.time.html#Calendar%20Events
- */
-export function turnOf(minutes: number, turn: number, count: number): string {
-  const offset = Math.floor((minutes * turn) / count);
-  const each = (first: number, step: number, end: number) =>
-    Array.from({ length: Math.ceil((end - first) / step) }, (_, i) => first + i * step).join(",");
-  return minutes < 60
-    ? `*-*-* *:${each(offset, minutes, 60)}:00 UTC`
-    : `*-*-* ${each(Math.floor(offset / 60), minutes / 60, 24)}:${offset % 60}:00 UTC`;
 }
 
 /**

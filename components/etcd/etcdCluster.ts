@@ -9,7 +9,8 @@ import { guardOf } from "../rolling/lockOfUp";
 import { readyAfter, type StagedGroup } from "../rolling/rollingChange";
 import type { ScrapeTarget } from "../spec/scrapeTarget";
 import type { ClusterSpec, HostSpec } from "../spec/types";
-import { BACKUP_SCRIPT, backupFiles, backupParameters, backupSecrets, backupVariables } from "./backup";
+import { BACKUP_SCRIPT, backupFiles, backupSecrets, backupVariables } from "./backup";
+import { backupParameters } from "./backupTurns";
 import {
   ETCDCTL_ENV,
   ETCD_PKI,

@@ -16,7 +16,12 @@ export const upgradeSchema = z
       .min(10)
       .max(7200)
       .optional()
-      .meta(about("Time for the pods of a node to end in an upgrade or a change of settings; removals and `ha reboot` use the default.", "300")),
+      .meta(
+        about(
+          "Time for the pods of a node to end in an upgrade or a change of settings; removals and `ha reboot` use the default.",
+          "300",
+        ),
+      ),
     ignoreRemovedApis: z
       .array(text(checkApi))
       .optional()
