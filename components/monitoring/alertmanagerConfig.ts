@@ -30,7 +30,9 @@ export function alertmanagerConfig(receivers: ReceiversSpec): string {
           // Sent every minute, so that its receiver notices within minutes when no alerts are delivered.
           group_wait: "0s",
           group_interval: "1m",
-          repeat_interval: "1m",
+          // At the next flush the last call is not quite a minute old, so "1m" would skip every other one. Above the 30 s by which a third
+          // replica waits for the others, or it would call too.
+          repeat_interval: "50s",
         },
       ],
     },

@@ -36,7 +36,10 @@ const CHOICES: ReceiversSpec[] = [
 ];
 
 interface Config {
-  route: { receiver: string; routes: { matchers: string[]; receiver: string }[] };
+  route: {
+    receiver: string;
+    routes: { matchers: string[]; receiver: string; group_interval: string; repeat_interval: string }[];
+  };
   receivers: { name: string }[];
 }
 
@@ -68,6 +71,13 @@ describe("Alertmanager's config", () => {
     deepEqual(of({ webhook: { urlSecret: "a" } }), ["operators", "none", ["none", "operators"]]);
     deepEqual(of({ watchdog: { urlSecret: "a" } }), ["none", "watchdog", ["none", "watchdog"]]);
     deepEqual(of(ALL), ["operators", "watchdog", ["none", "operators", "watchdog"]]);
+  });
+
+  it("has Watchdog due again at every flush, which is every minute", () => {
+    const [route] = (parse(alertmanagerConfig(ALL)) as Config).route.routes;
+    const seconds = (duration = "") => parseInt(duration) * (duration.endsWith("m") ? 60 : 1);
+    equal(seconds(route?.group_interval), 60);
+    equal(seconds(route?.repeat_interval) < 60, true);
   });
 
   it("names each secret once", () => {
