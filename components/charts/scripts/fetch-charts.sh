@@ -13,9 +13,11 @@ set -euo pipefail
 
 table=$(dirname "${BASH_SOURCE[0]}")/../charts.txt
 package_sums=$(dirname "${BASH_SOURCE[0]}")/../../../charts/SHA256SUMS
+# Status of fetch_chart if the download itself fails.
+readonly UNREACHABLE=2
 
 main() {
-  local base=https:/ names=() known word failed=0 name version wanted file address index
+  local base=https:/ names=() known word failed=0 name version wanted others one file address index
   local -A versions=()
   known=$(grep -v '^#' "$table")
   for word in "$@"; do
@@ -38,13 +40,16 @@ main() {
   trap 'rm -f "$part"' EXIT
   while read -r name version file address index; do
     [[ ${#names[@]} -eq 0 || " ${names[*]} " == *" $name "* ]] || continue
-    wanted=${versions[$name]:-$version} wanted=${wanted#v}
-    fetch_chart "$base/${address//$version/$wanted}" "${file//$version/$wanted}" "$wanted" "https://$index" || failed=1
-    [ -z "${versions[$name]:-}" ] || continue
-    for wanted in $(missing_versions "$file" "$version"); do
+    wanted=${versions[$name]:-$version} wanted=${wanted#v} others=""
+    [ -n "${versions[$name]:-}" ] || others=$(missing_versions "$file" "$version")
+    for one in "$wanted" $others; do
+      fetch_chart "$base/${address//$version/$one}" "${file//$version/$one}" "$one" "https://$index" && continue
       # A pin can outlive its use, and its file on a mirror. `up` refuses if a chart that it needs is missing.
-      fetch_chart "$base/${address//$version/$wanted}" "${file//$version/$wanted}" "$wanted" "https://$index" ||
-        echo "Continuing without $name@$wanted. If no stack uses it, delete its line in charts/SHA256SUMS." >&2
+      if [[ $? -eq $UNREACHABLE && $one != "$wanted" ]]; then
+        echo "Continuing without $name@$one. If no stack uses it, delete its line in charts/SHA256SUMS." >&2
+      else
+        failed=1
+      fi
     done
   done <<<"$known"
   exit "$failed"
@@ -67,7 +72,7 @@ fetch_chart() {
   curl -fsSL --retry 3 --connect-timeout 10 -o "$part" "$url" || status=$?
   if [ "$status" -ne 0 ]; then
     echo "$url can't be fetched (curl exit code $status). Likely cause: no way there from this machine. Next: name your own server, or copy the file to charts/$file and run: (cd charts && sha256sum $file >>SHA256SUMS)" >&2
-    return 1
+    return "$UNREACHABLE"
   fi
   sum=$(sha256sum "$part")
   sum=${sum%% *}

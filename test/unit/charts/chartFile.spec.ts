@@ -166,6 +166,16 @@ describe("a chart on this machine", () => {
       assert.match(stderr, /v3\.30\.0\.tgz can't be fetched/);
     });
 
+    it("fails if such a version has another checksum, and does not advise to delete the pin", () => {
+      const { file } = chartOf("tigera-operator", "3.32.1");
+      writeFileSync(join(folder, "charts", "SHA256SUMS"), `${sha256("newer")}  ${file}\n`);
+      publish("chart");
+      publishAt(RELEASE.replace("3.31.7", "3.32.1"), file, "changed");
+      const { status, stderr } = fetchCalico();
+      assert.equal(status, 1);
+      assert.doesNotMatch(stderr, /delete/);
+    });
+
     it("accepts the same file again, and pins it once", () => {
       publish("chart");
       fetchCalico();
