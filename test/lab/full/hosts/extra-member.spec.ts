@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { kill } from "../../../../lab/hosts/hosts";
-import { COMPACT, EXTERNAL, withCluster } from "../../support/cluster";
+import { COMPACT, EXTERNAL, removeAll, withNewHosts } from "../../support/cluster";
 import { assertWiped } from "../../support/hostAssertions";
 import { addHost, deleteLines, restoreLines, setLost } from "../../support/hostLines";
 import { lab, runOn, up } from "../../support/lab";
@@ -24,9 +24,11 @@ for (const [prefix, shape, extra] of [
 ] as const)
   describe(`a replacement in two runs, with ${shape.topology} etcd`, () => {
     const hosts = (...numbers: number[]) => numbers.map((n) => `${prefix}${n}`);
-    withCluster(shape);
+    withNewHosts(shape);
+    after(removeAll);
 
     it("first adds a fourth member, whose snapshots lie between those of the others", async () => {
+      await up();
       await addHost(`${prefix}4`, { ...shape, ...extra });
       await up();
       assert.deepEqual(await backupMinutes(hosts(1, 4, 2, 3)), [0, 10, 20, 40]);

@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { hostsOf } from "../../../../lab/labHosts";
-import { COMPACT, EXTERNAL, MASTERS, withNewHosts } from "../../support/cluster";
+import { COMPACT, EXTERNAL, MASTERS, removeAll, withNewHosts } from "../../support/cluster";
 import { destroy } from "../../support/destroy";
 import { ha } from "../../support/ha";
 import { assertNoLogins } from "../../support/hostAssertions";
@@ -116,6 +116,7 @@ describe("hosts with other tenants and files of their own", () => {
 
 describe("hosts with several roles and files of their own", () => {
   withNewHosts(COMPACT);
+  after(removeAll);
 
   it("have them again after a build and `destroy`", async () => {
     await runOn("m1", Object.values(OWN_THINGS).join("\n"));
