@@ -1,5 +1,6 @@
 import { toYaml } from "../spec/yaml";
 import { etcdEndpoints } from "../etcd/config";
+import { LEAF } from "../pki/validity";
 import { ETCD_IMAGE_REPOSITORY } from "../spec/artifacts";
 import { timeoutOf } from "../spec/timeoutFactor";
 import type { ClusterSpec } from "../spec/types";
@@ -116,8 +117,8 @@ function clusterConfig(cluster: ClusterSpec) {
     kubernetesVersion: `v${cluster.versions.kubernetes}`,
     controlPlaneEndpoint: `${endpoint.address}:${endpoint.port}`,
     encryptionAlgorithm: "ECDSA-P256",
-    // Three years, as the certificates of Pki, with which `up` renews them: see renew-certificates.sh.
-    certificateValidityPeriod: "26280h0m0s",
+    // As the certificates of Pki, with which `up` renews them: see renew-certificates.sh.
+    certificateValidityPeriod: `${LEAF.validityPeriodHours}h0m0s`,
     networking: {
       podSubnet: network.podCidr,
       serviceSubnet: network.serviceCidr,

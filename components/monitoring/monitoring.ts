@@ -15,7 +15,7 @@ import { prometheus } from "./prometheus";
 export interface MonitoringArgs {
   /** Section `monitoring` of the config: how often metrics are scraped, how long they are kept, and where alerts are sent. */
   monitoring: MonitoringSpec;
-  /** Targets to scrape beside the cluster's own parts. Alerts and dashboards for logs and backups are installed only with their targets. */
+  /** Targets to scrape beside the cluster's own parts. Alerts for logs and backups, and the dashboard for backups, are installed only with their targets. */
   scrapeTargets: ScrapeTarget[];
   /** Values of the secret config keys that `monitoring.receivers` names. */
   secrets?: NamedSecrets;

@@ -1,6 +1,7 @@
 import { createPublicKey } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
+import { CA_HOURS, LEAF } from "./validity";
 
 /** A private key and its certificate, both PEM; the key is a secret. */
 export interface KeyPair {
@@ -35,19 +36,6 @@ export interface ExistingCa {
   certPem: pulumi.Input<string>;
   keyPem: pulumi.Input<string>;
 }
-
-/**
- * Validity of CAs: 10 years, as kubeadm's. `up` does not renew them.
- *
- * @see https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-certs/
- */
-const CA_HOURS = 10 * 365 * 24;
-
-/**
- * Validity of other certificates: 3 years, renewed by any `up` in the last 180 days. So most runs of `up` change no certificate, and with a run
- * at least every 180 days none expires (docs/design/security.md).
- */
-const LEAF = { validityPeriodHours: 3 * 365 * 24, earlyRenewalHours: 180 * 24 };
 
 /** ECDSA P-256, as kubeadm's `ECDSA-P256`; a TLS handshake takes a tenth of RSA's processor time. */
 const KEY = { algorithm: "ECDSA", ecdsaCurve: "P256" };

@@ -1,0 +1,12 @@
+/**
+ * Validity of CAs: 10 years, as kubeadm's. `up` does not renew them.
+ *
+ * @see https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-certs/
+ */
+export const CA_HOURS = 10 * 365 * 24;
+
+/**
+ * Validity of other certificates: 3 years, renewed by any `up` in the last 180 days. So most runs of `up` change no certificate, and with a run
+ * at least every 180 days none expires (docs/design/security.md).
+ */
+export const LEAF = { validityPeriodHours: 3 * 365 * 24, earlyRenewalHours: 180 * 24 };
