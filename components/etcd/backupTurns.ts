@@ -22,7 +22,7 @@ export function backupParameters(
 
 /**
  * The place of a turn among `count` slots. A host that joined beyond the profile's maximum has none of its own: it gets that of a host that
- * has left, and until then lies between the first two.
+ * has left, and until then lies between the first two. So its phase, unlike those of the others, may run again when the hosts change.
  */
 function slotOf(turn: number, taken: readonly number[], count: number): number {
   // Of five slots every other one comes first, so that three hosts are far apart too.
