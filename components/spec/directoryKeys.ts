@@ -3,7 +3,7 @@ import type { ValueError } from "./problems";
 import { about, text } from "./schemaHelpers";
 
 /** A group of the config that names a directory, by either key. */
-interface WithDirectory {
+export interface WithDirectory {
   readonly directory?: string;
   readonly folder?: string;
 }

@@ -28,6 +28,8 @@ export class Outside {
       npm_config_ignore_scripts: "false",
       npm_config_prefer_offline: "true",
       npm_config_audit: "false",
+      // `npm test --silent` passes its level on, which would hide why an install fails.
+      npm_config_loglevel: "error",
       npm_config_update_notifier: "false",
       // As on a machine without a compiler: the optional native parts of ssh2 would take most of the time.
       NODE_GYP_FORCE_PYTHON: "false",
