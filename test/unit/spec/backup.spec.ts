@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { checkCron } from "../../../components/spec/validators/cron";
 import { parseCluster } from "../../../components/spec/parse";
 import { secretNames } from "../../../components/spec/secretNames";
-import { goodConfig, problemsOf, warningsOf } from "./configs";
+import { goodConfig, problemsOf, refusedKeys, warningsOf } from "./configs";
 
 const s3 = { bucket: "backups", accessKeySecret: "backupAccessKey", secretKeySecret: "backupSecretKey" };
 const withBackup = (backup: object) => goodConfig({ backup });
@@ -35,15 +35,13 @@ describe("backup in the config", () => {
 
   it("is refused with all that is wrong", () => {
     deepEqual(
-      problemsOf(
+      refusedKeys(
         withBackup({
           s3: { ...s3, bucket: "s3://Backups", prefix: "my prod", caCert: "no certificate" },
           schedule: "30 24 * * *",
           excludedNamespaces: ["Scratch"],
         }),
-      )
-        .filter((line) => !line.startsWith("fix: "))
-        .map((line) => line.split(":")[0]),
+      ),
       [
         "backup.s3.bucket",
         "backup.s3.caCert",

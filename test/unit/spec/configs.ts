@@ -158,3 +158,9 @@ function lines(problems: readonly Problem[]): string[] {
         .split("\n")
         .map((line) => line.slice(2));
 }
+
+/** The keys that the problems of a config name, in their order. */
+export const refusedKeys = (config: unknown) =>
+  problemsOf(config)
+    .filter((line) => !line.startsWith("fix: "))
+    .map((line) => line.split(":")[0]);

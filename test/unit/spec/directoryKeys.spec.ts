@@ -1,6 +1,6 @@
 import { deepEqual, equal, match } from "node:assert/strict";
 import { parseCluster } from "../../../components/spec/parse";
-import { goodConfig, problemsOf } from "./configs";
+import { goodConfig, problemsOf, refusedKeys } from "./configs";
 import { hostKeyOf } from "./hostKeys";
 
 const STORE = { address: "192.168.20.5", user: "backup", hostKey: hostKeyOf("far"), privateKeySecret: "key" };
@@ -10,11 +10,6 @@ const GROUPS = {
   "etcd.backup.ssh": (keys: object) =>
     goodConfig({ etcd: { backup: { ssh: { ...STORE, ...keys }, passwordSecret: "password" } } }),
 };
-
-const refusedKeys = (config: unknown) =>
-  problemsOf(config)
-    .filter((line) => !line.startsWith("fix: "))
-    .map((line) => line.split(":")[0]);
 
 describe("`directory`, and its older name `folder`", () => {
   for (const [group, config] of Object.entries(GROUPS)) {

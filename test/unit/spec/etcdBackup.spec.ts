@@ -1,6 +1,6 @@
 import { deepEqual, equal } from "node:assert/strict";
 import { parseCluster } from "../../../components/spec/parse";
-import { FAR_STORE, goodConfig, problemsOf, warningsOf } from "./configs";
+import { FAR_STORE, goodConfig, problemsOf, refusedKeys, warningsOf } from "./configs";
 import { hostKeyOf } from "./hostKeys";
 
 const withBackup = (backup: Record<string, unknown>) => goodConfig({ etcd: { backup } });
@@ -31,9 +31,7 @@ describe("etcd's backup in the config", () => {
   });
 
   it("is refused with all that is wrong", () => {
-    const paths = problemsOf(withBackup({ everyMinutes: 45, ssh: SSH, s3: FAR_STORE.s3 }))
-      .filter((line) => !line.startsWith("fix: "))
-      .map((line) => line.split(":")[0]);
+    const paths = refusedKeys(withBackup({ everyMinutes: 45, ssh: SSH, s3: FAR_STORE.s3 }));
     deepEqual(paths, ["etcd.backup.everyMinutes", "etcd.backup.ssh", "etcd.backup.passwordSecret"]);
   });
 
