@@ -14,8 +14,21 @@ export interface ClusterFacts {
   readonly nodes: readonly NodeFacts[];
   /** Whether one of the load balancers that were asked for accepts connections. */
   readonly balancerAnswers?: boolean;
+  /** Volumes that only the nodes which leave or are lost can use, and that don't keep them in the cluster. */
+  readonly volumes?: readonly VolumeFate[];
+  /** A line with advice for each volume that does. */
+  readonly refusedVolumes?: readonly string[];
   /** Why facts are missing. */
   readonly problem?: string;
+}
+
+/** What becomes of a volume on a node that leaves or is lost. */
+export interface VolumeFate {
+  /** NAMESPACE/NAME */
+  readonly claim: string;
+  readonly nodes: readonly string[];
+  /** Whether `up` deletes claim and volume, or leaves them to their owner. */
+  readonly fate: "deleted" | "kept";
 }
 
 /** Pods of a node. */
@@ -35,12 +48,19 @@ export interface AskedHosts {
   readonly members: readonly HostSpec[];
   /** Names of the nodes whose pods are counted. */
   readonly nodes: readonly string[];
+  /** Names of the nodes that have `lost: true`. */
+  readonly lost?: readonly string[];
   /** Load balancers of which one has to serve, each with a port on which HAProxy listens at the host's address. */
   readonly balancers?: readonly { readonly address: string; readonly port: number }[];
 }
 
 /** Shell files that read the facts, with the functions by which `up` removes hosts: so both judge alike. */
-const SHELL = [MEMBERS_SCRIPT, VOTERS_SCRIPT, DRAIN_SCRIPT, join(__dirname, "scripts/preview.sh")];
+const SHELL = [
+  MEMBERS_SCRIPT,
+  VOTERS_SCRIPT,
+  DRAIN_SCRIPT,
+  ...["volumes", "preview"].map((file) => join(__dirname, `scripts/${file}.sh`)),
+];
 
 /**
  * Reads the state of a cluster on the first of its masters that answers by ssh. Does not throw: `problem` tells why facts are missing.
@@ -49,14 +69,15 @@ const SHELL = [MEMBERS_SCRIPT, VOTERS_SCRIPT, DRAIN_SCRIPT, join(__dirname, "scr
  */
 export async function readFacts(
   masters: readonly HostSpec[],
-  { members, nodes, balancers = [] }: AskedHosts,
+  { members, nodes, lost = [], balancers = [] }: AskedHosts,
   key: Promise<string | undefined>,
 ): Promise<ClusterFacts> {
-  if (members.length + nodes.length + balancers.length === 0) return { nodes: [] };
+  if (members.length + nodes.length + lost.length + balancers.length === 0) return { nodes: [] };
   const lists = [
     members.map(({ address }) => address),
     nodes,
     balancers.map(({ address, port }) => `${address}/${port}`),
+    lost,
   ].map((list) => shellQuote(list.join(",")));
   const call = `preview_facts ${lists.join(" ")}`;
   const { lines, ...problem } = await askMaster(masters, key, { shell: SHELL, call, seconds: 15 });

@@ -1,7 +1,7 @@
 import { etcdRole } from "../spec/hosts/etcdHosts";
 import { quorum } from "../spec/quorum";
 import type { ClusterSpec, HostSpec } from "../spec/types";
-import type { ClusterFacts } from "./clusterFacts";
+import type { ClusterFacts, VolumeFate } from "./clusterFacts";
 import { hasQuorum, planMembers, type MemberChange, type MemberPlan, type Voter } from "./memberSteps";
 import { allHosts, hasRole } from "../spec/hosts/roles";
 
@@ -28,7 +28,12 @@ export function hostChange(before: readonly HostSpec[], cluster: ClusterSpec): H
 
 /** Names of the living nodes that leave, whose pods have to move. */
 export function leavingNodes({ leaving }: HostChange): string[] {
-  return names(leaving.filter(({ role }) => role === "master" || role === "worker"));
+  return nodeNames(leaving);
+}
+
+/** Names of those of the hosts that are nodes. */
+export function nodeNames(hosts: readonly HostSpec[]): string[] {
+  return names(hosts.filter(({ role }) => role === "master" || role === "worker"));
 }
 
 /** The load balancers on which the API depends while another one leaves; none if none leaves. */
@@ -56,17 +61,19 @@ export function memberChange(
 export function priceOf(
   cluster: ClusterSpec,
   change: HostChange,
-  { voters, nodes, balancerAnswers, problem }: ClusterFacts,
+  { voters, nodes, balancerAnswers, volumes, refusedVolumes = [], problem }: ClusterFacts,
 ): { readonly lines: readonly string[]; readonly refusal?: string | undefined } {
   const members = memberChange(cluster, change);
   const plan = members && voters && planMembers(voters, members, cluster.topology);
   const known = new Set(nodes.map(({ node }) => node));
   const balancer = few(names(remainingBalancers(cluster, change)), " or ");
   const unknown = leavingNodes(change).filter((name) => !known.has(name));
+  const going = nodeNames([...change.leaving, ...change.lost]);
   const notJudged = [
     ...(members && !voters ? ["votes in etcd"] : []),
     ...(balancer && balancerAnswers === undefined ? [`load balancer ${balancer}`] : []),
     ...(unknown.length > 0 ? [`pods on ${few(unknown)}`] : []),
+    ...(going.length > 0 && !volumes ? [`volumes on ${few(going)}`] : []),
   ];
   const lines = [
     line("Hosts", [
@@ -87,13 +94,32 @@ export function priceOf(
       "Disruption budgets that allow no eviction now",
       nodes.flatMap(({ node, budgets }) => budgets.map((budget) => `${budget} (on ${node})`)),
     ),
+    claims("Claims that are deleted with their volumes; their pods start empty", volumes, "deleted"),
+    claims(
+      "Claims that stay bound to a lost host, until you delete them (docs/operations/storage.md#when-a-node-leaves)",
+      volumes,
+      "kept",
+    ),
     line("Not checked", notJudged),
     line("Reason", notJudged.length > 0 && problem !== undefined ? [problem] : []),
   ];
   const refusal =
     (plan && refusalOf(plan)) ??
-    (balancer && balancerAnswers === false ? lastBalancerLeaves(balancer) : undefined);
+    (balancer && balancerAnswers === false ? lastBalancerLeaves(balancer) : undefined) ??
+    (refusedVolumes.length > 0
+      ? [
+          "the data of these claims would be lost with their hosts. Move it first, or run one of these commands:",
+          ...refusedVolumes,
+        ].join("\n")
+      : undefined);
   return { lines: lines.filter((text) => text !== ""), refusal };
+}
+
+/** Lists the claims of this fate; the list is never cut, as it is the only notice of their end. */
+function claims(title: string, volumes: readonly VolumeFate[] = [], fate: VolumeFate["fate"]): string {
+  const list = volumes.filter((volume) => volume.fate === fate);
+  if (list.length === 0) return "";
+  return `${title}: ${list.map(({ claim, nodes }) => `${claim} (on ${nodes.join(", ")})`).join("; ")}`;
 }
 
 /** Healthy members, all members and the votes that a write needs: now, and after each step. */

@@ -10,17 +10,18 @@ import {
   leavingNodes,
   memberChange,
   memberHosts,
+  nodeNames,
   priceOf,
   remainingBalancers,
 } from "./hostChange";
 
 /**
- * Logs the price of a change of hosts, in previews only: hosts that join and leave, votes in etcd, pods that have to move, and disruption budgets
- * that keep them. A living master is asked by ssh; what can't be read is listed. Without a change of hosts it does nothing.
+ * Logs the price of a change of hosts, in previews only: hosts that join and leave, votes in etcd, pods that have to move, disruption budgets
+ * that keep them, and claims that go. A living master is asked by ssh; what can't be read is listed. Without a change of hosts it does nothing.
  *
  * @param before hosts of the cluster's last complete `up`
  * @param privateKey private ssh key; default: the ssh agent of SSH_AUTH_SOCK
- * @throws a RunError with the safe order, if etcd would lose its quorum, or the API its last load balancer
+ * @throws a RunError with the safe order, if etcd would lose its quorum, the API its last load balancer, or a claim its data
  */
 export async function previewHosts(
   cluster: ClusterSpec,
@@ -41,6 +42,7 @@ export async function previewHosts(
   const asked = {
     members,
     nodes: leavingNodes(change),
+    lost: nodeNames(change.lost),
     balancers: remainingBalancers(cluster, change).map((host) => ({
       address: host.address,
       port: sharesApiPort(cluster, host) ? STATS_PORT : cluster.endpoint.port,

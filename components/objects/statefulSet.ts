@@ -3,6 +3,9 @@ import type { types } from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import type { ObjectMetadata } from "./metadata";
 
+/** Lets `up` delete a pod's local volume when its node leaves (controlplane/scripts/volumes.sh): no add-on splits its data among its pods. */
+const REPLACEABLE_VOLUMES = { "ha-kubernetes.io/replaceable-volumes": "true" };
+
 /** Arguments of {@link statefulSet}. */
 export interface StatefulSetArgs {
   readonly metadata: ObjectMetadata;
@@ -28,7 +31,7 @@ export function statefulSet(
   return new kubernetes.apps.v1.StatefulSet(
     resource,
     {
-      metadata,
+      metadata: { ...metadata, annotations: { ...metadata.annotations, ...REPLACEABLE_VOLUMES } },
       spec: {
         serviceName,
         replicas,

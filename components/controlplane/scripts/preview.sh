@@ -4,17 +4,21 @@ set -euo pipefail
 
 # State of the living cluster, by which a preview judges a change of hosts.
 
-# preview_facts MEMBERS NODES BALANCERS: prints a JSON object for etcd, one for the load balancers and one for each of these nodes, a line each, so
-# that those before a timeout count. MEMBERS are addresses, BALANCERS are ADDRESS/PORT; all lists are separated by commas.
+# preview_facts MEMBERS NODES BALANCERS LOST: prints a JSON object for etcd, one for the load balancers, one for the volumes and one for each of
+# the NODES, a line each, so that those before a timeout count. MEMBERS are addresses, BALANCERS are ADDRESS/PORT, LOST are names of nodes; all
+# lists are separated by commas.
 preview_facts() {
-  local node
+  local node volumes=""
   # Errors of members are no news: those that are down are printed as such.
   voters "$1" 2>/dev/null &
   [ -z "$3" ] || balancers "$3" &
+  [ -z "$2$4" ] || volumes=$(volume_fates "$2" "$4") || volumes=""
+  # A long line could be mixed with those of the jobs.
+  wait
+  [ -z "$volumes" ] || echo "$volumes"
   for node in ${2//,/ }; do
     node_facts "$node"
   done
-  wait
 }
 
 # balancers LIST: prints whether one of these load balancers accepts connections.

@@ -13,7 +13,7 @@ describe("preview.sh, with a real API server", () => {
   TestHost.each((made) => (host = made));
 
   /** Prints the facts. `members` are lines of member_list, `healthy` the address of the only healthy one, `more` the other arguments. */
-  const facts = async (nodes: string, members = "", healthy = "", more = "'' 0") => {
+  const facts = async (nodes: string, members = "", healthy = "", more = "'' ''") => {
     const phase = `api_kubectl() { ${api.kubectl("admin")} "$@"; }
       member_list() { [ "$1" = 192.0.2.2 ] && grep . <<<"${members}"; }
       member_healthy() { [ "$1" = "${healthy}" ]; }
@@ -22,6 +22,7 @@ describe("preview.sh, with a real API server", () => {
       "etcd/scripts/members.sh",
       "etcd/scripts/voters.sh",
       "node/scripts/drain.sh",
+      "controlplane/scripts/volumes.sh",
       "controlplane/scripts/preview.sh",
     ];
     const { status, stdout, stderr } = await host.run({ phase, shell });
@@ -81,6 +82,7 @@ describe("preview.sh, with a real API server", () => {
     ];
     api.asAdmin(["create", "-f", "-"], objects.map((object) => JSON.stringify(object)).join("\n---\n"));
     assert.deepEqual(await facts("w1,w3,w4,w5"), [
+      { volumes: [], refusedVolumes: [] },
       {
         node: "w1",
         pods: 1,
@@ -113,10 +115,10 @@ describe("preview.sh, with a real API server", () => {
     const balancer = createServer().listen(0, "127.0.0.1");
     await once(balancer, "listening");
     const { port } = balancer.address() as AddressInfo;
-    assert.deepEqual(await facts("''", "", "", `127.0.0.2/${port},127.0.0.1/${port}`), [
+    assert.deepEqual(await facts("''", "", "", `127.0.0.2/${port},127.0.0.1/${port} ''`), [
       { balancerAnswers: true },
     ]);
-    assert.deepEqual(await facts("''", "", "", `127.0.0.2/${port}`), [{ balancerAnswers: false }]);
+    assert.deepEqual(await facts("''", "", "", `127.0.0.2/${port} ''`), [{ balancerAnswers: false }]);
     balancer.close();
   });
 });

@@ -43,7 +43,7 @@ describe("price of a change of hosts", () => {
       { node: "master-1", pods: 1, lone: ["web/shell"], budgets: [] },
       { node: "worker-2", pods: 14, lone: [], budgets: ["web/front"] },
     ];
-    const { lines, refusal } = price(config, { ...members("1 2 !3"), nodes });
+    const { lines, refusal } = price(config, { ...members("1 2 !3"), nodes, volumes: [] });
     equal(refusal, undefined);
     deepEqual(lines, [
       "Hosts: master-4 joins; master-1, worker-2 leave; master-3 is lost",
@@ -63,9 +63,30 @@ describe("price of a change of hosts", () => {
     equal(refusal, undefined);
     deepEqual(lines, [
       "Hosts: master-1, worker-2 leave",
-      "Not checked: votes in etcd; pods on master-1, worker-2",
+      "Not checked: votes in etcd; pods on master-1, worker-2; volumes on master-1, worker-2",
       "Reason: no control plane node answers",
     ]);
+  });
+
+  it("lists every claim that goes or stays behind, and is refused for those whose data would be lost", () => {
+    const config = without(["worker-2"], withHost("worker-3", { lost: true }, STACKED));
+    const deleted = Array.from({ length: 12 }, (_, i) => `db/data-${i}`);
+    const volumes = [
+      ...deleted.map((claim) => ({ claim, nodes: ["worker-2"], fate: "deleted" as const })),
+      { claim: "web/files", nodes: ["worker-3"], fate: "kept" as const },
+    ];
+    const { lines, refusal } = price(config, { nodes: [], volumes });
+    const claimsIn = (word: string) =>
+      lines.find((line) => line.includes(word))?.match(/\b(db|web)\/[\w-]+/g);
+    deepEqual(
+      [claimsIn("are deleted"), claimsIn("stay bound"), refusal],
+      [deleted, ["web/files"], undefined],
+    );
+    const refusedVolumes = ["kafka/data-0 on worker-2", "kafka/data-1 on worker-2"];
+    deepEqual(
+      price(config, { nodes: [], volumes, refusedVolumes }).refusal?.split("\n").slice(1),
+      refusedVolumes,
+    );
   });
 
   it("cuts off long lists, and has no votes if only workers join", () => {
