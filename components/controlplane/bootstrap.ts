@@ -2,6 +2,7 @@ import { PRE_STOP_SECONDS } from "../objects/pods";
 import { JOINER } from "../pki/pki";
 import { toYaml } from "../spec/yaml";
 import { OWN_NAMESPACE, REMOVED_ANNOTATION } from "../spec/wellKnown";
+import { STEERING_POLICIES } from "./steeringPolicies";
 
 const REMOVED_POLICY = "removed-hosts.ha-kubernetes.io";
 
@@ -94,6 +95,7 @@ function joinerMay(rules: readonly Rule[], namespace?: string): object[] {
  */
 export const BOOTSTRAP_OBJECTS = [
   { apiVersion: "v1", kind: "Namespace", metadata: { name: OWN_NAMESPACE } },
+  // The policies of steeringPolicies.ts narrow these rights, as RBAC can't.
   ...joinerMay(
     [
       {
@@ -107,7 +109,7 @@ export const BOOTSTRAP_OBJECTS = [
     OWN_NAMESPACE,
   ),
   // A removed worker that returns asks whether its node is gone (node_rejoin).
-  ...joinerMay([{ apiGroups: [""], resources: ["nodes"], verbs: ["list"] }]),
+  ...joinerMay([{ apiGroups: [""], resources: ["nodes"], verbs: ["get"] }]),
   // Without "get" the joiner can't read any Secret, not even its own.
   ...joinerMay([{ apiGroups: [""], resources: ["secrets"], verbs: ["create", "delete"] }], "kube-system"),
   {
@@ -146,6 +148,7 @@ export const BOOTSTRAP_OBJECTS = [
     metadata: { name: "joiner-tokens-only.ha-kubernetes.io" },
     spec: { policyName: "joiner-tokens-only.ha-kubernetes.io", validationActions: ["Deny"] },
   },
+  ...STEERING_POLICIES,
   ...REMOVAL_OBJECTS,
   {
     apiVersion: "v1",

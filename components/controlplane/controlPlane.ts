@@ -154,7 +154,7 @@ function masterScript(name: string, cluster: ClusterSpec, parent: pulumi.Resourc
         reserved: reservedWords(cluster),
         "approver.sh": shellFile(join(scripts, "approver.sh")),
         "leave.service": LEAVE_UNIT,
-        "leave.sh": shellFile(join(scripts, "leave.sh")),
+        "leave.sh": ["removal-proof.sh", "leave.sh"].map((file) => shellFile(join(scripts, file))).join("\n"),
         "node-labels.service": NODE_LABELS_UNIT,
         "node-labels.sh": shellFile(join(scripts, "node-labels.sh")),
         flags: flagLines(cluster.controlPlane),

@@ -257,11 +257,14 @@ is_kept_out() {
   [ -n "$(api_kubectl -n ha-kubernetes get lease "removed-$1" --ignore-not-found -o name)" ]
 }
 
-# keep_out NAME: makes the API refuse this node if its host boots again before it is wiped.
+# keep_out NAME: makes the API refuse this node if its host boots again before it is wiped. A control plane node ends its control plane then.
 keep_out() {
+  local now=$EPOCHSECONDS proof
+  proof=$(removal_proof "$1" "$now")
   api_kubectl apply --validate=false -f - <<LEASE
 {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease",
- "metadata": {"name": "removed-$1", "namespace": "ha-kubernetes", "labels": {"ha-kubernetes.io/removed": "node"}},
+ "metadata": {"name": "removed-$1", "namespace": "ha-kubernetes", "labels": {"ha-kubernetes.io/removed": "node"},
+  "annotations": {"ha-kubernetes.io/proof": "$now $proof"}},
  "spec": {"holderIdentity": "$1"}}
 LEASE
   api_kubectl annotate namespace ha-kubernetes --overwrite "removed.ha-kubernetes.io/$1=true"

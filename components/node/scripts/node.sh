@@ -106,14 +106,14 @@ node_unchanged() {
 # node_rejoin: lets a host join again that was removed from the cluster while it was off, and whose lines are back in the config. It still has the
 # files of its old node.
 node_rejoin() {
-  local nodes
+  local node
   node_is_built || return 0
   # Without an answer the host stays as it is, as this run may be the one that repairs the API.
   node_kubectl --request-timeout 10s get --raw "/apis/coordination.k8s.io/v1/namespaces/ha-kubernetes/leases/removed-${param[host]}" \
     >/dev/null 2>&1 || return 0
   # A removal that was killed may have left the node in service.
-  nodes=$(node_kubectl --request-timeout 10s get --raw "/api/v1/nodes?fieldSelector=metadata.name%3D${param[host]}") || return 0
-  [[ $nodes = *'"items":[]'* ]] || return 0
+  node=$(node_kubectl --request-timeout 10s get node "${param[host]}" --ignore-not-found -o name) || return 0
+  [ -z "$node" ] || return 0
   node_runtime
   node_sum | put_file "$STATE_DIR/applied/node" 0600
   # `kubeadm reset` leaves the old node's pod network.

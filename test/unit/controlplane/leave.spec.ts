@@ -4,36 +4,55 @@ import { mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { testFolder } from "../support/folder";
 
-const LEAVE = join(__dirname, "../../../components/controlplane/scripts/leave.sh");
+const SCRIPTS = join(__dirname, "../../../components/controlplane/scripts");
+const CREATED = "2099-01-01T00:00:00Z";
+const LATER = Math.floor(Date.parse(CREATED) / 1000);
 
 describe("leave.sh", () => {
   const folder = testFolder();
 
-  /** Runs the program on the master m1 with this output of its watch. Returns its exit code and the manifests that are left. */
+  /** A shell file whose paths lead into the test's directory. */
+  const read = (file: string) =>
+    readFileSync(join(SCRIPTS, file), "utf8")
+      .replace("/var/lib/ha-kubernetes/host", join(folder(), "host"))
+      .replace("/etc/kubernetes/kubelet.conf", join(folder(), "host"))
+      .replace("/etc/kubernetes/pki/sa.key", join(folder(), "sa.key"))
+      .replace("/etc/kubernetes/manifests", join(folder(), "manifests"));
+
+  /** The line of the watch for a Lease that a control plane node with this key has made. */
+  const lease = (name: string, time: number, key = "the cluster's key") => {
+    writeFileSync(join(folder(), "sa.key"), key);
+    const call = `${read("removal-proof.sh")}\nremoval_proof ${name} ${time}`;
+    return `${CREATED} ${time} ${spawnSync("bash", ["-c", call], { encoding: "utf8" }).stdout}`;
+  };
+
+  /** Runs the program on m1 with this output of its watch. Returns its exit code and the manifests that are left. */
   const leave = (output: string) => {
     const manifests = join(folder(), "manifests");
     mkdirSync(manifests, { recursive: true });
     for (const name of ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"])
       writeFileSync(join(manifests, `${name}.yaml`), "");
     writeFileSync(join(folder(), "host"), "m1\n");
+    writeFileSync(join(folder(), "sa.key"), "the cluster's key");
     writeFileSync(join(folder(), "kubectl"), `#!/bin/sh\nprintf '${output}'\n`, { mode: 0o755 });
-    const script = readFileSync(LEAVE, "utf8")
-      .replace("/var/lib/ha-kubernetes/host", join(folder(), "host"))
-      .replace("/etc/kubernetes/kubelet.conf", join(folder(), "host"))
-      .replace("/etc/kubernetes/manifests", manifests);
     const env = { ...process.env, PATH: `${folder()}:${process.env["PATH"] ?? ""}` };
-    const { status } = spawnSync("bash", ["-c", script], { env });
+    const { status } = spawnSync("bash", ["-c", read("removal-proof.sh") + read("leave.sh")], { env });
     return { status, left: readdirSync(manifests) };
   };
   const all = ["etcd.yaml", "kube-apiserver.yaml", "kube-controller-manager.yaml", "kube-scheduler.yaml"];
 
-  it("ends the control plane, but not etcd, when the node has a Lease that removes it", () => {
-    const { status, left } = leave("2099-01-01T00:00:00Z\\n");
-    assert.deepEqual({ status, left }, { status: 0, left: ["etcd.yaml"] });
+  it("ends the control plane, but not etcd, when a control plane node has removed the node", () => {
+    assert.deepEqual(leave(`${CREATED}\n${lease("m1", LATER)}`), { status: 0, left: ["etcd.yaml"] });
   });
 
-  it("ignores a Lease from before the host joined, which a restore has brought back", () => {
-    assert.deepEqual(leave("2026-01-01T00:00:00Z\\n"), { status: 1, left: all });
+  it("ignores a Lease that anybody else has made, also with a proof that was copied or changed", () => {
+    const moved = lease("m1", 1000).replace(" 1000 ", ` ${LATER} `);
+    for (const output of [`${CREATED}\n`, lease("m1", LATER, "another key"), lease("m2", LATER), moved])
+      assert.deepEqual(leave(output), { status: 1, left: all }, output);
+  });
+
+  it("ignores a Lease from before the host joined, also if a restore has created it anew", () => {
+    assert.deepEqual(leave(lease("m1", 1000)), { status: 1, left: all });
   });
 
   it("changes nothing when the watch breaks or ends, and asks systemd for another start", () => {
