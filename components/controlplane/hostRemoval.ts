@@ -7,12 +7,12 @@ import { QUORUM_SCRIPT } from "../host/quorumScript";
 import { DRAIN_SCRIPT } from "../node/scripts";
 import { fingerprint } from "../objects/fingerprint";
 import { MEMBERS_SCRIPT } from "../rolling/facts";
-import { guardOf } from "../rolling/lockOfUp";
 import { etcdHosts } from "../spec/hosts/etcdHosts";
 import { oldestMaster } from "../spec/hosts/origins";
 import { timeoutVariables } from "../spec/timeoutFactor";
 import type { ClusterSpec } from "../spec/types";
 import { onceEach } from "../spec/hosts/roles";
+import { removalGuard } from "./staleState";
 
 /** Arguments of {@link HostRemoval}. */
 export interface HostRemovalArgs {
@@ -39,7 +39,7 @@ export class HostRemoval extends pulumi.ComponentResource {
     const { hosts, lostHosts } = args.cluster;
     const host = oldestMaster(args.cluster);
     if (!host) throw new Error("a cluster without control plane nodes can't remove hosts");
-    const own = ["volumes", "leave-etcd", "remove-hosts"];
+    const own = ["volumes", "removal-proof", "leave-etcd", "remove-hosts"];
     const shell = [
       LIBRARY,
       DIRECT_SCRIPT,
@@ -60,7 +60,7 @@ export class HostRemoval extends pulumi.ComponentResource {
     );
     const master = new RemoteHost(
       `${name}-master`,
-      { host, privateKey: args.privateKey, script, guard: guardOf(args) },
+      { host, privateKey: args.privateKey, script, guard: removalGuard(name, args) },
       { parent: this },
     );
     const names = (list: readonly { name: string }[]) => list.map((node) => node.name).join(",");

@@ -3,6 +3,7 @@ import { accessTo, type Access } from "../access";
 import { HaCluster } from "../cluster";
 import type { HaClusterArgs } from "../clusterArgs";
 import { previewHosts } from "../controlplane/previewHosts";
+import { refuseStaleState } from "../controlplane/staleState";
 import { warnOfUnreachableHosts } from "../controlplane/unreachableHosts";
 import { NewHostsCheck } from "../hostCheck/newHostsCheck";
 import { requireReleasedVip } from "../loadbalancer/releasedVip";
@@ -63,6 +64,7 @@ export async function clusterFromConfig(
   const adopted = config.adoptedKeys(readRecord(before ?? {}).adopted);
   const privateKey = config.privateKey(spec);
   if (access) await requireReleasedVip(spec, access.hosts, privateKey);
+  if (access) await refuseStaleState(spec, access.hosts, privateKey);
   if (access) await previewHosts(spec, access.hosts, privateKey);
   if (before) await previewRollingChange(spec, readRecord(before), privateKey);
   const warned = access && warnOfUnreachableHosts(spec, access.hosts, privateKey);

@@ -36,18 +36,22 @@ export class TestCluster {
     return this.run(`${before}\nphase_remove_lost`, [`lost=${lost}`]);
   }
 
-  private run(commands: string, parameters: string[]): Promise<ScriptResult> {
+  /** Runs functions of the removal's script, and those that only read the cluster. */
+  run(commands: string, parameters: string[] = []): Promise<ScriptResult> {
     return this.host.run(
       {
         phase: `api_kubectl() { ${this.api.kubectl("admin")} "$@"; }
           kubectl() { shift 2; api_kubectl "$@"; }
           find_members() { members=""; }
           undeclared_members_leave() { :; }
+          cat() { if [ "\${1:-}" = /etc/kubernetes/pki/sa.key ]; then echo key; else command cat "$@"; fi; }
           ${commands}`,
         shell: [
           "etcd/scripts/members.sh",
           "node/scripts/drain.sh",
-          ...["volumes", "leave-etcd", "remove-hosts"].map((file) => `controlplane/scripts/${file}.sh`),
+          ...["volumes", "removal-proof", "leave-etcd", "remove-hosts", "membership"].map(
+            (file) => `controlplane/scripts/${file}.sh`,
+          ),
         ],
       },
       ["members=", ...parameters],
