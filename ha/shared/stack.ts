@@ -3,7 +3,8 @@ import { text } from "node:stream/consumers";
 import type { Access } from "../../components/access";
 import { parseCluster } from "../../components/spec/parse";
 import { readRecord, type BuiltWith } from "../../components/spec/record/builtWith";
-import type { ClusterSpec, HostSpec } from "../../components/spec/types";
+import type { ClusterSpec } from "../../components/spec/types";
+import { withConfiguredSsh } from "./configuredSsh";
 
 /** The outputs of a stack that the commands use. */
 export interface Outputs {
@@ -14,29 +15,17 @@ export interface Outputs {
 }
 
 /**
- * Reads a stack's outputs, with decrypted secrets: they must not be printed. Ssh settings are taken from the config, if it has the host:
- * after a host was reinstalled, the outputs have its old host key until an `up` succeeds.
+ * Reads a stack's outputs, with decrypted secrets: they must not be printed. The ssh key and settings of the config come first: the outputs
+ * have the old ones until an `up` succeeds, which may need a repair by `ha` first.
  */
 export async function readOutputs(stack: StackSelection): Promise<Outputs> {
-  const [{ access, kubeconfig }, configured] = await Promise.all([
+  const [{ access, kubeconfig }, config] = await Promise.all([
     stackOutputs(stack),
-    configuredHosts(stack),
+    readConfig(stack).catch((): StackConfig => ({})),
   ]);
-  const current = (host: HostSpec) => ({
-    ...host,
-    ssh:
-      configured.find(({ name, address }) => name === host.name && address === host.address)?.ssh ?? host.ssh,
-  });
-  return { kubeconfig, access: { ...access, hosts: access.hosts.map(current) } };
-}
-
-/** Hosts in the stack's config. Empty if the config can't be read, for example because another program creates the cluster. */
-async function configuredHosts(stack: StackSelection): Promise<readonly HostSpec[]> {
-  try {
-    return Object.values(clusterOf(await readConfig(stack)).hosts).flat();
-  } catch {
-    return [];
-  }
+  const cluster = config["ha-kubernetes:cluster"]?.value;
+  const secret = (name: string): string | undefined => config[`ha-kubernetes:${name}`]?.value;
+  return { kubeconfig, access: withConfiguredSsh(access, cluster, secret) };
 }
 
 async function stackOutputs(stack: StackSelection): Promise<Outputs> {
