@@ -14,6 +14,7 @@ export const NODE_SCRIPTS = [
     "containerd.sh",
     "images.sh",
     "kubelet.sh",
+    "kubelet-certificate.sh",
     "kubeadm-run.sh",
     "node.sh",
     "render.sh",
@@ -23,3 +24,6 @@ export const NODE_SCRIPTS = [
     "wipe.sh",
   ].map((file) => join(__dirname, "scripts", file)),
 ];
+
+/** Shell file that keeps a kubelet on its rotating certificate. */
+export const KUBELET_CERTIFICATE_SCRIPT = join(__dirname, "scripts/kubelet-certificate.sh");

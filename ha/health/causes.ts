@@ -25,8 +25,9 @@ const ORDER = [
 
 /** Checks that always fail together with these other checks, whichever hosts the findings name. */
 const CAUSED_BY: Partial<Record<string, readonly string[]>> = {
-  etcd: ["etcd-quorum"],
-  "api-servers": ["etcd-quorum"],
+  "etcd-quorum": ["certificates"],
+  etcd: ["etcd-quorum", "certificates"],
+  "api-servers": ["etcd-quorum", "certificates"],
   "load-balancers": ["etcd-quorum", "api-servers", "certificates"],
   vip: ["etcd-quorum", "certificates"],
   api: ["etcd-quorum", "vip", "certificates"],
@@ -49,6 +50,9 @@ const SEVERITY = { fail: 0, warn: 1, ok: 2 };
 export function findCauses(findings: readonly Finding[], hosts: readonly HostSpec[]): Cause[] {
   const causes: (Finding & { followers: Finding[]; names: string[] })[] = [];
   const rank = ({ check }: Finding) => (ORDER.includes(check) ? ORDER.indexOf(check) : ORDER.length);
+  // The expired certificate of a worker's kubelet stops only that node.
+  const reachesAll = ({ check, names }: (typeof causes)[number]): boolean =>
+    check !== "certificates" || hosts.some(({ name, role }) => role !== "worker" && names.includes(name));
   for (const finding of [...findings].sort((a, b) => rank(a) - rank(b))) {
     const names = finding.verdict === "ok" ? [] : hostsIn(finding.seen, hosts);
     const cause =
@@ -57,7 +61,7 @@ export function findCauses(findings: readonly Finding[], hosts: readonly HostSpe
         : causes.find(
             (other) =>
               other.verdict === "fail" &&
-              (CAUSED_BY[finding.check]?.includes(other.check) === true ||
+              ((CAUSED_BY[finding.check]?.includes(other.check) === true && reachesAll(other)) ||
                 (rank(other) < ORDER.length &&
                   names.length > 0 &&
                   names.every((name) => other.names.includes(name)))),

@@ -2,9 +2,16 @@ import { join } from "node:path";
 import { CHECK_SCRIPTS } from "../../components/checks/scripts";
 import { seenIn } from "../../components/host/advisedError";
 import { shellFile } from "../../components/host/script";
+import { KUBELET_CERTIFICATE_SCRIPT } from "../../components/node/scripts";
 import type { HostSpec } from "../../components/spec/types";
 import { messageOf } from "../shared/errors";
 import { LoginError, RemoteError, type Remote } from "../../components/host/remote";
+
+/** A certificate on a host, with its remaining days. */
+export interface Certificate {
+  readonly file: string;
+  readonly days: number;
+}
 
 /** State of one host. */
 export interface HostFacts {
@@ -23,8 +30,9 @@ export interface HostFacts {
   readonly units: Readonly<Record<string, string>>;
   /** Used space of each file system in percent, by its path. */
   readonly disks: Readonly<Record<string, number>>;
-  /** Number of certificates, and file and remaining days of the one that expires first. */
-  readonly certificates?: { readonly count: number; readonly days: number; readonly file: string };
+  readonly certificates: readonly Certificate[];
+  /** Where the kubelet has its client certificate from: the file in which it rotates it, or its kubeconfig. Absent unless the host is a node. */
+  readonly kubelet?: "rotating" | "embedded";
   /** Whether the host has the virtual address. */
   readonly vip: boolean;
   /** State of each API server in the host's HAProxy, such as "UP", by the master's name. */
@@ -43,7 +51,8 @@ export async function askHost(remote: Remote, vip: string): Promise<HostFacts> {
     const after = Date.now();
     const clock = { clock: (there - (before + after) / 2) / 1000, clockTolerance: (after - before) / 2000 };
     const certificates = CHECK_SCRIPTS.filter((file) => file.endsWith("hosts.sh"));
-    const script = [...certificates, join(__dirname, "scripts", "host-facts.sh")].map(shellFile).join("\n");
+    const files = [...certificates, KUBELET_CERTIFICATE_SCRIPT, join(__dirname, "scripts", "host-facts.sh")];
+    const script = files.map(shellFile).join("\n");
     return { ...parseFacts(host, await remote.run(`bash -s -- ${vip}`, { input: script })), ...clock };
   } catch (error) {
     return {
@@ -64,13 +73,13 @@ export function parseFacts(host: HostSpec, output: string): HostFacts {
     );
   const numbers = (name: string) =>
     Object.fromEntries(Object.entries(table(name)).map(([key, value]) => [key, parseFloat(value)]));
-  const [[count, first] = []] = Object.entries(table("certificates"));
-  const [days, file] = first?.split(" ", 2) ?? [];
+  const { certificate: kubelet } = table("kubelet");
   return {
     host,
     units: table("unit"),
     disks: numbers("disk"),
-    ...(file !== undefined && { certificates: { count: Number(count), days: Number(days), file } }),
+    certificates: Object.entries(numbers("certificate")).map(([file, days]) => ({ file, days })),
+    ...((kubelet === "rotating" || kubelet === "embedded") && { kubelet }),
     vip: lines.some(([kind]) => kind === "vip"),
     backends: table("backend"),
     backup: numbers("backup"),

@@ -1,11 +1,10 @@
 import { sshCommand } from "../../components/host/sshLogin";
 import type { Access } from "../../components/access";
 import type { Finding } from "../../components/checks/findings";
+import { judgeCertificates } from "./certificates";
+import { fail, listed, ok, warn } from "./findings";
 import type { HostFacts } from "./hostFacts";
 import { hasRole } from "../../components/spec/hosts/roles";
-
-/** Remaining days of a certificate below which there is a warning; the same as CHECK_CERTIFICATE_DAYS in components/checks/scripts/hosts.sh. */
-const CERTIFICATE_DAYS = 30;
 
 /** Used space of a file system in percent at which there is a warning or a failure. The kubelet evicts pods at 85 to 90 %. */
 const DISK = { warn: 80, fail: 90 };
@@ -29,7 +28,7 @@ export function judgeHosts(access: Access, facts: readonly HostFacts[], now = Da
     services(answering),
     disks(answering),
     clocks(answering),
-    certificates(answering),
+    ...judgeCertificates(answering),
     ...(facts.some(({ host }) => hasRole(host, "loadbalancer")) ? balancers(access, answering) : []),
     backup(answering, now / 1000),
   ];
@@ -85,48 +84,22 @@ function disks(facts: readonly HostFacts[]): Finding {
 }
 
 function clocks(facts: readonly HostFacts[]): Finding {
+  const wrong = wrongClocks(facts, CLOCK_SECONDS);
+  const [first] = wrong.keys();
+  if (!first) return ok("clocks", `within ${CLOCK_SECONDS} s of each other`);
+  const text = [...wrong].map(([{ host }, ahead]) => `${host.name} by ${ahead.toFixed(1)} s`);
+  return fail("clocks", `differ: ${listed(text)}`, `${ssh(first)} timedatectl timesync-status`);
+}
+
+/** The hosts whose clocks are wrong by more than `seconds`, with the seconds by which each is ahead. */
+export function wrongClocks(facts: readonly HostFacts[], seconds: number): Map<HostFacts, number> {
   const sorted = [...facts].sort((a, b) => (a.clock ?? 0) - (b.clock ?? 0));
   // The median counts as the right time, because this machine's own clock may be wrong.
   const { clock: right = 0, clockTolerance: ofMedian = 0 } = sorted[Math.floor(sorted.length / 2)] ?? {};
   const wrong = sorted.filter(
-    ({ clock = 0, clockTolerance = 0 }) =>
-      Math.abs(clock - right) > CLOCK_SECONDS + clockTolerance + ofMedian,
+    ({ clock = 0, clockTolerance = 0 }) => Math.abs(clock - right) > seconds + clockTolerance + ofMedian,
   );
-  const [first] = wrong;
-  if (!first) return ok("clocks", `within ${CLOCK_SECONDS} s of each other`);
-  const text = wrong.map(({ host, clock = 0 }) => `${host.name} by ${(clock - right).toFixed(1)} s`);
-  return fail("clocks", `differ: ${listed(text)}`, `${ssh(first)} timedatectl timesync-status`);
-}
-
-function certificates(facts: readonly HostFacts[]): Finding {
-  const all = facts
-    .flatMap(({ host, certificates: own }) => (own ? [{ host, ...own }] : []))
-    .sort((a, b) => a.days - b.days);
-  const [first] = all;
-  if (!first) return warn("certificates", "none was found on any host", "docs/operations/certificates.md");
-  const count = all.reduce((sum, one) => sum + one.count, 0);
-  const text = ({ file, host }: (typeof all)[number]) => `${file} on ${host.name}`;
-  const next = renewal(first.file);
-  const expired = all.filter(({ days }) => days < 1);
-  if (expired.length > 0)
-    return fail("certificates", `expired, or expires today: ${listed(expired.map(text))}`, next);
-  return first.days < CERTIFICATE_DAYS
-    ? warn("certificates", `${text(first)} expires in ${first.days} days`, next)
-    : ok(
-        "certificates",
-        `${count} on ${all.length} hosts, the first to expire in ${first.days} days: ${text(first)}`,
-      );
-}
-
-/**
- * The command or page that tells how to renew a certificate: the kubelet renews its own, `ha repair` kubeadm's, and `pulumi up` all
- * others.
- */
-function renewal(file: string): string {
-  if (file.endsWith("ca.crt")) return "docs/operations/certificates.md";
-  if (file.startsWith("/var/lib/kubelet/")) return "docs/operations/recovery/certificates.md";
-  const renewedByUp = /^\/etc\/(etcd|haproxy)\/|\/(component|apiserver-etcd-client)\.crt$/;
-  return renewedByUp.test(file) ? "pulumi up" : "ha repair certificates";
+  return new Map(wrong.map((one) => [one, (one.clock ?? 0) - right]));
 }
 
 function balancers({ endpoint, hosts: known }: Access, facts: readonly HostFacts[]): Finding[] {
@@ -232,12 +205,3 @@ function age(seconds: number): string {
 function ssh({ host }: HostFacts): string {
   return sshCommand(host.ssh);
 }
-
-/** The first six items, and the number of the others. */
-function listed(items: readonly string[]): string {
-  return items.slice(0, 6).join(", ") + (items.length > 6 ? ` and ${items.length - 6} more` : "");
-}
-
-const ok = (check: string, seen: string): Finding => ({ verdict: "ok", check, seen, next: "" });
-const warn = (check: string, seen: string, next: string): Finding => ({ verdict: "warn", check, seen, next });
-const fail = (check: string, seen: string, next: string): Finding => ({ verdict: "fail", check, seen, next });

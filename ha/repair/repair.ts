@@ -3,15 +3,14 @@ import { messageOf } from "../shared/errors";
 import { withHosts, type Hosts } from "../shared/hosts";
 import { runPhase } from "../../components/host/phases";
 import type { Progress } from "../shared/progress";
-import type { Remote } from "../../components/host/remote";
-import { brokenFirst, GATE_SECONDS } from "../../components/rolling/gate";
 import { Lock } from "../../components/rolling/lock";
-import { takeTurn } from "../../components/rolling/turn";
+import { judgeKubeconfig } from "../health/certificates";
+import { COMMAND, describeRepair, repairCertificates, surveyCertificates, type Survey } from "./certificates";
 import type { StackSelection } from "../shared/stack";
 
 const DRY_RUN = ["--dry-run", "only print what would be done"] as const;
 
-type Work = (hosts: Hosts, progress: Progress, dryRun: boolean) => Promise<void>;
+type Work = (hosts: Hosts, progress: Progress, dryRun: boolean, kubeconfig: string) => Promise<void>;
 
 /** Adds `ha repair`, which restores parts of a running cluster that kubeadm made and Pulumi does not manage. */
 export function addRepair(program: Command): void {
@@ -30,11 +29,12 @@ export function addRepair(program: Command): void {
     .action((_, command: Command) => run(command, dns));
   repair
     .command("certificates")
-    .description("renew kubeadm's certificates, one control plane node at a time")
+    .description("renew the certificates of the control plane, etcd and the kubelets, also expired ones")
     .option(...DRY_RUN)
     .addHelpText(
       "after",
-      "\nRestarts each node's API server, controller-manager and scheduler in turn; the other nodes serve the API meanwhile." +
+      "\nRenews kubeadm's certificates, and all others on the hosts that expire within 30 days. It needs no running API." +
+        "\nRestarts the kubelets that need it, then the API server, controller-manager and scheduler of one node at a time. Pods keep running." +
         "\n\nExample:\n  $ ha repair certificates",
     )
     .action((_, command: Command) => run(command, certificates));
@@ -42,9 +42,9 @@ export function addRepair(program: Command): void {
 
 async function run(command: Command, work: Work): Promise<void> {
   const { dryRun = false, ...stack } = command.optsWithGlobals<StackSelection & { dryRun?: true }>();
-  await withHosts(stack, async (hosts, progress) => {
+  await withHosts(stack, async (hosts, progress, kubeconfig) => {
     process.exitCode = 2;
-    await work(hosts, progress, dryRun);
+    await work(hosts, progress, dryRun, kubeconfig);
     process.exitCode = 0;
   });
 }
@@ -67,42 +67,19 @@ async function dns({ masters }: Hosts, progress: Progress, dryRun: boolean): Pro
   throw new Error(`no API server is ready: ${reasons.join("; ")}. Next: ha health`);
 }
 
-/**
- * Renews kubeadm's certificates on all masters, then restarts one control plane after the other. The restarts come last because they need
- * a quorum of etcd: members of stacked etcd with expired certificates refuse each other. A master that can't be reached is skipped.
- */
-async function certificates(hosts: Hosts, progress: Progress, dryRun: boolean): Promise<void> {
-  if (dryRun) {
-    const names = hosts.masters.map(({ host }) => host.name).join(", ");
-    process.stdout.write(
-      `renew the certificates on ${names}, then restart their control planes in this order\n`,
+/** Renews the certificates on the hosts, and names what is left to `pulumi up`. */
+async function certificates(
+  hosts: Hosts,
+  progress: Progress,
+  dryRun: boolean,
+  kubeconfig: string,
+): Promise<void> {
+  const survey = (): Promise<Survey> =>
+    progress.stage("read the certificates", () => surveyCertificates(hosts));
+  if (dryRun) process.stdout.write(`${describeRepair(hosts, await survey()).join("\n")}\n`);
+  else
+    await Lock.during(hosts, COMMAND, progress, async (lock) =>
+      repairCertificates({ hosts, lock, progress, command: COMMAND }, await survey()),
     );
-    return;
-  }
-  const failed: string[] = [];
-  const renew = async (master: Remote): Promise<Remote[]> => {
-    try {
-      await runPhase(master, "renew");
-      return [master];
-    } catch (error) {
-      failed.push(messageOf(error));
-      return [];
-    }
-  };
-  const renewed = await progress.stage("certificates renewed", () => hosts.each(renew, hosts.masters));
-  const restart = async (master: Remote): Promise<void> => {
-    await progress.stage(`control plane of ${master.host.name} restarted`, () =>
-      runPhase(master, "api_restart"),
-    );
-  };
-  const command = "ha repair certificates";
-  await Lock.during(hosts, command, progress, async (lock) => {
-    const run = { hosts, lock, progress, command, gateSeconds: GATE_SECONDS };
-    for (const master of await brokenFirst("api", renewed.flat()))
-      await takeTurn(run, { remotes: [master], duties: ["api"], act: restart });
-  });
-  if (failed.length > 0)
-    throw new Error(
-      `the certificates of some control plane nodes were not renewed: ${failed.join("; ")}. Next: ha repair certificates again`,
-    );
+  for (const { seen, next } of judgeKubeconfig(kubeconfig)) process.stdout.write(`${seen}. Next: ${next}\n`);
 }

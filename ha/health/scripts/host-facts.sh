@@ -2,20 +2,24 @@
 set -euo pipefail
 
 # Prints the state of one host for `ha health`; changes nothing. Each line is a fact: its name and its values, separated by tabs.
-# Runs after components/checks/scripts/hosts.sh, which defines certificates_here.
+# Runs after components/checks/scripts/hosts.sh, which defines certificates_here, and components/node/scripts/kubelet-certificate.sh.
 #
 # usage: bash -s -- VIP
 
 host_facts() {
-  local unit percent folder certificates server state step time file=/var/lib/ha-kubernetes/textfile/etcd-backup.prom
+  local unit percent folder days path server state step time file=/var/lib/ha-kubernetes/textfile/etcd-backup.prom
   for unit in containerd kubelet kubelet-serving-approver etcd haproxy keepalived; do
     ! systemctl is-enabled --quiet "$unit" 2>/dev/null || fact unit "$unit" "$(systemctl is-active "$unit" || true)"
   done
   # One line for each file system, however often it is mounted.
   { df --output=source,pcent,target /var/lib /var/lib/* /var/log 2>/dev/null || true; } | sed 1d | sort -u -k 1,1 |
     while read -r _ percent folder; do fact disk "$folder" "${percent%\%}"; done
-  certificates=$(certificates_here /etc/kubernetes/admin.conf | sort -n)
-  [ -z "$certificates" ] || fact certificates "$(wc -l <<<"$certificates")" "$(head -n 1 <<<"$certificates")"
+  certificates_here /etc/kubernetes/admin.conf "$KUBELET_KUBECONFIG" | while read -r days path; do fact certificate "$path" "$days"; done
+  if kubelet_embeds_certificate; then
+    fact kubelet certificate embedded
+  elif [ -e "$KUBELET_KUBECONFIG" ]; then
+    fact kubelet certificate rotating
+  fi
   [ -z "$(ip -o address show to "$1")" ] || fact vip "$1"
   if [ -S /run/ha-kubernetes/haproxy.sock ]; then
     # A stopped HAProxy leaves its socket behind, so socat may fail.

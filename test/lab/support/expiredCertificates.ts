@@ -39,9 +39,17 @@ export function expireCertificates(master: string): Promise<void> {
 
 /** Replaces all certificates of kubeadm on a master by copies that end at another time, and restarts its control plane to read them. */
 export async function endCertificates(master: string, end: string): Promise<void> {
-  await runOn(
-    master,
-    `${signUntil(end)}
+  await runOn(master, `${endFiles(end)}\nfor name in $programs; do pkill -x "$name"; done`);
+}
+
+/** Replaces all certificates of kubeadm on a master by expired ones, which its control plane reads at its next start. */
+export async function expireCertificateFiles(master: string): Promise<void> {
+  await runOn(master, endFiles("yesterday"));
+}
+
+/** Shell that replaces kubeadm's certificates, and sets `programs` to those that read them. */
+function endFiles(end: string): string {
+  return `${signUntil(end)}
     pairs="apiserver=ca apiserver-kubelet-client=ca front-proxy-client=front-proxy-ca"
     programs="kube-apiserver kube-scheduler kube-controller"
     if [ -e pki/etcd/server.crt ]; then
@@ -58,26 +66,31 @@ export async function endCertificates(master: string, end: string): Promise<void
       base64 -d <<<"$old" >"$folder/crt"
       sed -n 's/.*client-key-data: *//p' "$file.conf" | base64 -d >"$folder/key"
       sed -i "s|$old|$(copy "$folder/crt" "$folder/key" pki/ca | base64 -w 0)|" "$file.conf"
-    done
-    for name in $programs; do pkill -x "$name"; done`,
-  );
+    done`;
 }
 
-/** Replaces the client certificate of a node's kubelet by an expired one. */
-export async function expireKubeletCertificate(node: string): Promise<void> {
-  const file = "/var/lib/kubelet/pki/kubelet-client-current.pem";
-  const old = await runOn(node, `cat ${file}`);
-  const expired = await runOn(
+/** A copy of a certificate of the cluster's CA that has expired, followed by its key. @param pem the certificate and its key */
+export function expiredCopy(pem: string): Promise<string> {
+  return runOn(
     "m1",
     `${signUntil("yesterday")}
     cat >"$folder/old" <<'PEM'
-${old}
+${pem}
 PEM
     copy "$folder/old" "$folder/old" pki/ca
     openssl pkey -in "$folder/old"`,
   );
-  await runOn(
-    node,
-    `cat >"$(readlink -f ${file})" <<'PEM'\n${expired}\nPEM\nsystemctl restart kubelet || true`,
-  );
+}
+
+/** Replaces a certificate of a node's kubelet by an expired one, which the kubelet reads at its next start. */
+export async function expireKubeletFile(node: string, kind: "client" | "server"): Promise<void> {
+  const file = `/var/lib/kubelet/pki/kubelet-${kind}-current.pem`;
+  const expired = await expiredCopy(await runOn(node, `cat ${file}`));
+  await runOn(node, `cat >"$(readlink -f ${file})" <<'PEM'\n${expired}\nPEM`);
+}
+
+/** Replaces the client certificate of a node's kubelet by an expired one, and restarts it. */
+export async function expireKubeletCertificate(node: string): Promise<void> {
+  await expireKubeletFile(node, "client");
+  await runOn(node, "systemctl restart kubelet || true");
 }

@@ -62,6 +62,17 @@ describe("findCauses", () => {
     assert.deepEqual(shown, ["certificates api-servers vip api"]);
   });
 
+  it("treats the expired certificates of control plane nodes as the cause of etcd's lost quorum, but not those of a worker", () => {
+    const down = [
+      finding("fail", "etcd", "m1: refused, m2: refused, m3: refused"),
+      finding("fail", "etcd-quorum", "0 of 3 members are healthy"),
+      finding("fail", "api", "no route to host"),
+    ];
+    const expired = (hosts: string) => finding("fail", "certificates", `expired: a.pem on ${hosts}`);
+    assert.deepEqual(causes(expired("m1, m2, w1"), ...down), ["certificates etcd-quorum etcd api"]);
+    assert.deepEqual(causes(expired("w1"), ...down), ["certificates", "etcd-quorum etcd api"]);
+  });
+
   it("does not treat a warning as the cause of a failure", () => {
     const disk = finding("warn", "disks", "filling: /var/lib of m1 85 %");
     assert.deepEqual(causes(disk, finding("fail", "nodes", "not Ready: m1")), ["nodes", "disks"]);

@@ -19,7 +19,9 @@ function printed(name: string): string {
   const seconds = (minutes: number) => String(NOW / 1000 - minutes * 60);
   return [
     "disk\t/var/lib\t41%",
-    `certificates\t3\t${name === "m2" ? 300 : 1000} /etc/kubernetes/pki/a.crt`,
+    `certificate\t/etc/kubernetes/pki/a.crt\t${name === "m2" ? 300 : 1000}`,
+    "certificate\t/etc/kubernetes/pki/b.crt\t1000",
+    "certificate\t/etc/kubernetes/pki/ca.crt\t3000",
     ...(name === "lb1" ? ["vip\t192.168.10.100"] : []),
     ...(name.startsWith("lb") ? ["unit\thaproxy\tactive", "backend\tm1\tUP", "backend\tm2\tUP 1/2"] : []),
     ...(name.startsWith("e")
@@ -105,13 +107,22 @@ describe("judgeHosts", () => {
 
   it("warns of a certificate in its last month, and fails expired ones", () => {
     assert.equal(
-      judged(replaced("m2", "300 ", "12 "))["certificates"],
+      judged(replaced("m2", "a.crt\t300", "a.crt\t12"))["certificates"],
       "warn /etc/kubernetes/pki/a.crt on m2 expires in 12 days",
     );
     const ended = judged((name, text) =>
-      name.startsWith("m") ? text.replace(/\d+ (?=\/etc)/, "-1 ") : text,
+      name.startsWith("m") ? text.replace(/(\/[ab]\.crt\t)\d+/g, "$1-1") : text,
     );
-    assert.match(ended["certificates"] ?? "", /^fail expired, .* on m1, .* on m2, .* on m3$/);
+    assert.match(ended["certificates"] ?? "", /^fail expired, .*a\.crt, .*b\.crt on m1, m2, m3$/);
+  });
+
+  it("warns of a CA a year ahead, and does not advise a renewal for it", () => {
+    const withCa = (days: number) => found(replaced("m1", "ca.crt\t3000", `ca.crt\t${days}`));
+    assert.equal(withCa(365).get("ca"), undefined);
+    assert.equal(withCa(364).get("ca")?.verdict, "warn");
+    assert.equal(withCa(10).get("certificates")?.verdict, "ok");
+    assert.equal(withCa(-1).get("certificates")?.verdict, "fail");
+    assert.doesNotMatch(withCa(-1).get("certificates")?.next ?? "", /ha repair/);
   });
 
   it("names the command that repairs a failing member of etcd or renews a certificate", () => {
@@ -126,10 +137,10 @@ describe("judgeHosts", () => {
       /^ssh .*systemctl start etcd/,
     );
     const ended = (file: string) =>
-      next("certificates", replaced("m2", "300 /etc/kubernetes/pki/a.crt", `-1 ${file}`));
+      next("certificates", replaced("m2", "/etc/kubernetes/pki/a.crt\t300", `${file}\t-1`));
     assert.equal(ended("/etc/kubernetes/pki/apiserver.crt"), "ha repair certificates");
-    assert.equal(ended("/etc/etcd/pki/server.crt"), "pulumi up");
-    assert.match(ended("/var/lib/kubelet/pki/kubelet-client-current.pem"), /^docs\/operations\/recovery\//);
+    assert.equal(ended("/etc/etcd/pki/server.crt"), "ha repair certificates");
+    assert.equal(ended("/var/lib/kubelet/pki/kubelet-client-current.pem"), "ha repair certificates");
   });
 
   it("judges the backup by the newest copy of any member, and by the last verified one", () => {

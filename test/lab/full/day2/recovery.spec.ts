@@ -158,7 +158,7 @@ describe("docs/operations/recovery", () => {
       await Promise.all(["m1", "m2", "m3"].map(expireCertificates));
       await assertReported(
         "certificates",
-        /^expired, .* on m1, .* on m2, .* on m3$/,
+        /^expired, .*apiserver\.crt.* on m1, m2, m3$/,
         /^ha repair certificates$/,
       );
       await runAsOperator(repair);
@@ -166,14 +166,14 @@ describe("docs/operations/recovery", () => {
     },
   );
 
-  itRepairs("certificates.md", "a kubelet's expired certificate", async ([, repair = ""]) => {
+  itRepairs("certificates.md", "a kubelet's expired certificate", async ([repair = ""]) => {
     await expireKubeletCertificate("w2");
     await assertReported(
       "certificates",
       /^expired, or expires today: .*kubelet-client-current\.pem on w2$/,
-      /certificates\.md$/,
+      /^ha repair certificates$/,
     );
-    await runAsOperator(repair, { ISSUER: "m2", NODE: "w2" });
+    await runAsOperator(repair);
     await assertHealthy();
   });
 });
