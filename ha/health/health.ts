@@ -4,6 +4,7 @@ import { standaloneChecks } from "../../components/checks/scripts";
 import { shellQuote } from "../../components/host/quote";
 import { answersBySsh, type Remote } from "../../components/host/remote";
 import { findCauses, withNames, type Cause } from "./causes";
+import { judgeKubeconfig } from "./certificates";
 import { messageOf } from "../shared/errors";
 import { askHost } from "./hostFacts";
 import { withHosts, type Hosts } from "../shared/hosts";
@@ -41,7 +42,7 @@ Examples:
     });
 }
 
-async function check(hosts: Hosts, progress: Progress): Promise<Cause[]> {
+async function check(hosts: Hosts, progress: Progress, kubeconfig: string): Promise<Cause[]> {
   const { access } = hosts;
   const [facts, cluster] = await progress.stage(`check ${access.hosts.length} hosts and the cluster`, () =>
     Promise.all([hosts.each((remote) => askHost(remote, access.endpoint.address)), checkFromMaster(hosts)]),
@@ -50,7 +51,7 @@ async function check(hosts: Hosts, progress: Progress): Promise<Cause[]> {
   if (first && facts.every(({ error }) => error !== undefined)) {
     throw new Error(`no host answers, so the cluster's state is unknown; the first: ${first.error}`);
   }
-  return findCauses([...judgeHosts(access, facts), ...cluster], access.hosts);
+  return findCauses([...judgeHosts(access, facts), ...judgeKubeconfig(kubeconfig), ...cluster], access.hosts);
 }
 
 /** Runs the checks that `pulumi up` ends with on the first master that answers, in their fast form, which creates no pods. */

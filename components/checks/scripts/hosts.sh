@@ -43,8 +43,10 @@ check_etcd() {
     finding ok etcd "$healthy of $healthy members are healthy"
   fi
   if [ "$healthy" -lt "$needed" ]; then
+    local start="systemctl start etcd"
+    [ "${param[etcd]}" != "${param[masters]:-}" ] || start="systemctl start kubelet, which runs etcd as a static pod; journalctl -u kubelet -n 50"
     finding fail etcd-quorum "$healthy of ${#members[@]} members are healthy and $needed are needed: nothing can be read or written" \
-      "start the members that are down; on each: systemctl start etcd"
+      "start the members that are down; on each: $start"
     return
   elif [ "$healthy" -eq "$needed" ] && [ "${#bad[@]}" -gt 0 ]; then
     finding warn etcd-quorum "$healthy of ${#members[@]} members are healthy: one more lost, and the API stops" "ha etcd status names it; then docs/operations/recovery/etcd-member.md"

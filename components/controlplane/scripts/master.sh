@@ -45,6 +45,7 @@ phase_apply() {
   # A node that joins again was a built one when it was staged.
   [ -n "$ETCD_ENDPOINTS" ] || node_is_built || stacked_programs
   if node_is_built; then
+    step "certificate" node_kubelet_certificate
     master_update
   else
     master_build

@@ -25,6 +25,7 @@ phase_apply() {
     node_built
   else
     tell running yes
+    step "certificate" node_kubelet_certificate
   fi
 }
 

@@ -2,7 +2,7 @@ import { strict as assert } from "node:assert";
 import { withFakeCluster, healthy, type FakeCluster } from "./fakeCluster";
 
 describe("the checks of etcd", () => {
-  const { seen } = withFakeCluster();
+  const { run, seen } = withFakeCluster();
   const fast = (check: string, change: Partial<FakeCluster>, ...args: string[]) =>
     seen(check, change, "--fast", ...args);
   const members = "etcd=10.0.0.1,10.0.0.2,10.0.0.3";
@@ -34,6 +34,14 @@ describe("the checks of etcd", () => {
     assert.equal(quorum(healthy().etcd), "");
     assert.equal(quorum(one), "warn 2 of 3 members are healthy: one more lost, and the API stops");
     assert.match(quorum({ ...one, "10.0.0.3": dead }), /^fail 1 of 3 members are healthy and 2 are needed/);
+  });
+  it("advises to start the kubelet for stacked members, which have no service of their own", () => {
+    const dead = "curl: (7) Failed to connect\n";
+    const etcd = { ...healthy().etcd, "10.0.0.2": dead, "10.0.0.3": dead };
+    const next = (masters: string) =>
+      run({ etcd }, "--fast", members, masters).findings.find(({ check }) => check === "etcd-quorum")?.next;
+    assert.match(next("masters=10.0.0.1,10.0.0.2,10.0.0.3") ?? "", /systemctl start kubelet/);
+    assert.match(next("masters=10.0.0.4") ?? "", /systemctl start etcd/);
   });
   it("needs exactly one leader", () => {
     const etcd = { ...healthy().etcd, "10.0.0.2": healthy().etcd["10.0.0.1"] ?? "" };
