@@ -7,24 +7,20 @@ set -euo pipefail
 # Moves the pods of nodes to other nodes, and lets no new ones start there. Parameters: `node`, names separated by commas; for errors `purpose`,
 # as "rebooted", and the `command` to run again; `seconds` for all pods to end.
 phase_drain() {
-  local node renewed jobs=()
+  local node renewed nodes=${param[node]//,/ }
   renewed=$(controllers_renewed) || true
-  for node in ${param[node]//,/ }; do
+  for node in $nodes; do
     is_node "$node" || die "the cluster has no node $node" "the host has not joined yet, or was removed" "pulumi up"
   done
   drain_seconds=${param[seconds]:-$drain_seconds}
   # The error has to arrive, or not, without keeping the nodes cordoned.
   trap : PIPE
   at_end+=(uncordon_after_failure)
-  for node in ${param[node]//,/ }; do cordon "$node"; done
+  for node in $nodes; do cordon "$node"; done
   # Without a leader nobody takes an evicted pod out of its Services. A restart of the control plane leaves them without one for 15 s.
   [ -z "$renewed" ] || step "controllers" retry 30 0.5 controllers_renewed_since "$renewed" || true
-  for node in ${param[node]//,/ }; do
-    # It fails if the node's kubelet does not answer. A reboot then ends the pods, and may repair the kubelet.
-    { drain_node "$node" "${param[purpose]:-rebooted}" "${param[command]:-ha reboot $node}" || true; } &
-    jobs+=($!)
-  done
-  await_jobs "${jobs[@]}"
+  # It fails if a node's kubelet does not answer. A reboot then ends the pods, and may repair the kubelet.
+  drain_node "$nodes" "${param[purpose]:-rebooted}" "${param[command]:-ha reboot $nodes}" || true
 }
 
 # controllers_renewed: prints when the leader of the controller-managers last renewed its Lease.

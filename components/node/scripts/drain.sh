@@ -7,6 +7,17 @@ set -euo pipefail
 # Seconds for all pods of a node to end. Most need less than a minute; a budget that allows no eviction needs an operator.
 drain_seconds=300
 
+# A function of jq: whether an object's labels fit a label selector. The operators Gt and Lt of node selectors count as NotIn.
+# shellcheck disable=SC2016
+readonly SELECTED_BY='
+def selected_by($selector): .metadata.labels as $labels
+  | ($selector.matchLabels // {} | to_entries | all($labels[.key] == .value))
+    and ($selector.matchExpressions // [] | all($labels[.key] as $value
+      | if .operator == "Exists" then $value != null
+        elif .operator == "DoesNotExist" then $value == null
+        elif .operator == "In" then any(.values[]; . == $value)
+        else all(.values[]; . != $value) end));'
+
 # api_kubectl ARGUMENT...: kubectl as the administrator. A request without an answer fails after 30 s, so that a rerun is possible.
 api_kubectl() {
   kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout 30s "$@"
@@ -75,10 +86,29 @@ pods_can_go() {
     "they have no controller, such as a Deployment" "delete them, then $3 again"
 }
 
-# drain_node NODE PURPOSE COMMAND: moves its pods to other nodes; fails if the host dies meanwhile. PURPOSE, COMMAND: as for pods_can_go.
+# drain_node NODES PURPOSE COMMAND: moves the pods of cordoned nodes to other nodes, but stops before the last ready replica of anything that the
+# cluster needs (last-replica.sh). It fails if a host dies meanwhile. NODES are separated by spaces; PURPOSE, COMMAND: as for pods_can_go.
 drain_node() {
+  local node job jobs=() code worst=0
+  for node in $1; do pods_can_go "$node" "$2" "$3"; done
+  keep_last_replicas "$@"
+  for node in $1; do
+    evict_pods "$node" "$2" "$3" &
+    jobs+=($!)
+  done
+  for job in "${jobs[@]}"; do
+    wait "$job" && code=0 || code=$?
+    [ "$code" -le "$worst" ] || worst=$code
+  done
+  [ "$worst" -le 1 ] || exit "$worst"
+  # Again for the pods that a drain leaves, such as a DaemonSet's: the replicas on other nodes may have failed meanwhile.
+  keep_last_replicas "$@"
+  return "$worst"
+}
+
+# evict_pods NODE PURPOSE COMMAND: evicts all pods that can move; fails if the host dies meanwhile.
+evict_pods() {
   local output end=$((SECONDS + drain_seconds))
-  pods_can_go "$@"
   # In short attempts, as a host that has just died counts as Ready for another 50 s.
   until output=$(api_drain "$1" 2>&1); do
     echo "$output"
@@ -106,14 +136,7 @@ closed_budgets() {
   {
     api_kubectl get pdb -A -o json
     moving_pods "$1"
-  } | jq -rs '
-    def selected_by($selector): .metadata.labels as $labels
-      | ($selector.matchLabels // {} | to_entries | all($labels[.key] == .value))
-        and ($selector.matchExpressions // [] | all($labels[.key] as $value
-          | if .operator == "Exists" then $value != null
-            elif .operator == "DoesNotExist" then $value == null
-            elif .operator == "In" then any(.values[]; . == $value)
-            else all(.values[]; . != $value) end));
+  } | jq -rs "$SELECTED_BY"'
     .[1:] as $pods | .[0].items[]
     | select(.status.disruptionsAllowed == 0 and .spec.selector != null) | .metadata.namespace as $namespace | .spec.selector as $selector
     | select(any($pods[]; .metadata.namespace == $namespace and selected_by($selector)))

@@ -25,9 +25,8 @@ describe("the scripts of `ha reboot`, with a real API server", () => {
         phase: `kubectl() { shift 2; ${api.kubectl("admin")} "$@"; }
           ${phase}`,
         shell: [
-          "node/scripts/drain.sh",
           "controlplane/scripts/reboot.sh",
-          ...["node", "ready"].map((file) => `node/scripts/${file}.sh`),
+          ...["drain", "backends", "last-replica", "node", "ready"].map((file) => `node/scripts/${file}.sh`),
         ],
       },
       ["node=h1"],
