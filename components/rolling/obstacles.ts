@@ -1,4 +1,4 @@
-import { minorOf, minorsBetween } from "../spec/versionNumbers";
+import { byVersion, minorOf, minorsBetween } from "../spec/versionNumbers";
 import type { ClusterSpec } from "../spec/types";
 import type { Facts } from "./facts";
 import type { Survey } from "./survey";
@@ -96,6 +96,11 @@ export function pathObstacles(
   const members = installed("etcd");
   const runtimes = installed("containerd");
   const etcdBehind = members.find((version) => minorsBetween(version, etcd) > 1);
+  // A member that an earlier release has put back shows the old version.
+  const etcdAhead =
+    surveys.some(({ etcdCluster = etcd }) => minorsBetween(etcdCluster, etcd) < 0) ||
+    (members.length > 0 && members.every((version) => minorsBetween(version, etcd) < 0));
+  const newestEtcd = members.toSorted(byVersion).at(-1);
   return [
     ...(behind
       ? [
@@ -112,9 +117,9 @@ export function pathObstacles(
           `etcd ${etcd} skips a minor version, as a member runs ${etcdBehind}. Safe path: one minor version with each pulumi up`,
         ]
       : []),
-    ...(members.length > 0 && members.every((version) => minorsBetween(version, etcd) < 0)
+    ...(etcdAhead
       ? [
-          `all etcd members run ${members[0]}, whose data ${etcd} can't read. Safe path: write ${members[0]} again`,
+          `all etcd members have run ${newestEtcd}, whose data ${etcd} can't read. Safe path: write ${newestEtcd} again`,
         ]
       : []),
     ...(runtimes.length > 0 && runtimes.every((version) => minorsBetween(version, containerd) < 0)

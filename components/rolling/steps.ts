@@ -97,12 +97,13 @@ async function withNodes({ hosts, readFacts }: Change, facts: Facts): Promise<Fa
 
 /** One member at a time. A stacked member takes its node's API server with it. */
 async function changeEtcd(change: Change): Promise<void> {
+  const peers = change.hosts.members.map(({ host }) => host.address).join(",");
   for (const { remote } of await inOrder(change, "etcd")) {
     const duties: Duty[] = change.hosts.masters.includes(remote) ? ["etcd", "api"] : ["etcd"];
     await takeTurn(change, {
       remotes: [remote],
       duties,
-      act: () => act(change, remote, "change_etcd", "etcd"),
+      act: () => act(change, remote, "change_etcd", "etcd", { peers }),
     });
   }
 }
@@ -180,9 +181,10 @@ async function act(
   remote: Remote,
   phase: "change_etcd" | "change_control_plane" | "change_node" | "change_whole_node",
   what: string,
+  parameters: Readonly<Record<string, string>> = {},
 ): Promise<void> {
   const { name } = remote.host;
-  const { replaced } = await progress.stage(`${name}: ${what}`, () => runPhase(remote, phase));
+  const { replaced } = await progress.stage(`${name}: ${what}`, () => runPhase(remote, phase, parameters));
   if (replaced)
     warn(
       `${name}: edits by hand were replaced in ${replaced}; the edited files are in /var/lib/ha-kubernetes/replaced`,

@@ -22,6 +22,8 @@ export interface Survey {
   readonly usesOwnApi: boolean;
   /** Versions that are installed. */
   readonly versions: Readonly<Partial<Record<"api" | "kubelet" | "containerd" | "etcd", string>>>;
+  /** Version on which etcd's members have agreed, if this host has one that answers. No member of an earlier minor version can start. */
+  readonly etcdCluster?: string | undefined;
 }
 
 /** Seconds for which a host may still boot after a loss of power. */
@@ -42,6 +44,7 @@ export function survey(remotes: readonly Remote[], hosts: Hosts): Promise<Survey
       roomChanges: room !== undefined,
       usesOwnApi: said["own_api"] !== undefined,
       versions: { api, kubelet, containerd, etcd },
+      etcdCluster: said["etcd_cluster"],
     };
   }, remotes);
 }

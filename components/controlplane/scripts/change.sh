@@ -42,6 +42,7 @@ control_plane_survey() {
   if [ -z "$ETCD_ENDPOINTS" ]; then
     if etcd_differs || trial_unfinished etcd; then parts+=(etcd); fi
     tell etcd "$(image_version "$ETCD_MANIFEST")"
+    tell_cluster_version
   fi
   [ -z "$(programs_to_restart)" ] || parts+=(control-plane)
   tell programs "$(programs_to_restart)"
@@ -81,7 +82,8 @@ phase_change_control_plane() {
   install_binary kubeadm /usr/local/bin/kubeadm
   step "end" static_pods_end
   control_plane_give "$again"
-  step "start" static_pods_start || static_pods_failed
+  step "start" static_pods_start || die "$failure" "a flag or setting of the config, or the new version" \
+    "correct the config or take the change back, then pulumi up again"
   control_plane_started
 }
 
@@ -123,11 +125,11 @@ control_plane_started() {
 phase_change_etcd() {
   restarting=(kube-apiserver etcd)
   step "pull" node_pull
-  trial_begin etcd static_pods_restart
+  etcd_trial static_pods_restart image_version "$ETCD_MANIFEST"
   step "etcd's binaries" install_tar etcd /usr/local/bin
   step "end" static_pods_end
   give etcd.yaml
-  step "start" static_pods_start || static_pods_failed
+  step "start" static_pods_start || die "$failure" "a setting of the config, or the new version" "correct the config, then pulumi up again"
 }
 
 # static_pods_yield AGAIN: ends all static pods in order if the kubelet gets another minor version, or may have got it in an unfinished turn. Such
@@ -144,11 +146,6 @@ static_pods_yield() {
 # static_pods_back: waits for the static pods if they were ended.
 static_pods_back() {
   [ "${#restarting[@]}" -eq 0 ] || static_pods_start
-}
-
-static_pods_failed() {
-  die "$failure" "a flag or setting of the config, or the new version" \
-    "correct the config or take the change back, then pulumi up again"
 }
 
 static_pods_restart() {

@@ -9,7 +9,13 @@ phase_survey() {
   fetch_manifest
   ! etcd_changed || tell parts etcd
   ! trial_unfinished etcd || tell unfinished etcd
-  tell etcd "$(etcd --version | sed -n 's/^etcd Version: //p')"
+  tell etcd "$(binary_version etcd)"
+  tell_cluster_version
+}
+
+# binary_version PROGRAM: prints the version of a binary of etcd.
+binary_version() {
+  "$1" --version | sed -n 's/^etcd Version: //p' || true
 }
 
 # etcd_changed: true if the member runs with another config, unit or version than the stack's config asks for.
@@ -21,10 +27,10 @@ etcd_changed() {
 }
 
 phase_change_etcd() {
-  trial_begin etcd etcd_restart
+  etcd_trial etcd_restart binary_version "$(command -v etcd)"
   etcd_configure
   step "restart" etcd_restart || die "$failure" "a setting of the config, or the new version" \
-    "correct the config or take the change back, then pulumi up again"
+    "correct the config, then pulumi up again; on the host: journalctl -u etcd -n 50"
 }
 
 # etcd_restart: restarts the member, and waits until it is healthy. Otherwise it fails, and sets `failure`.

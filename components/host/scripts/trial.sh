@@ -12,15 +12,16 @@ readonly BEFORE=$STATE_DIR/before
 # Seconds in which a part must work after its restart. A program that exits again and again fails sooner.
 # shellcheck disable=SC2034
 readonly TRIAL_SECONDS=$((150 * TIMEOUT_FACTOR))
-# Directory of the open trial, and the function that restarts its part.
-trial="" trial_restart=""
+# Directory of the open trial, and the functions of trial_begin.
+trial="" trial_restart="" trial_way_back=""
 # Why a part does not work after its restart.
 # shellcheck disable=SC2034
 failure=""
 
-# trial_begin PART RESTART: RESTART is a function that restarts the part, and fails if it does not work then.
+# trial_begin PART RESTART [WAY_BACK]: RESTART is a function that restarts the part, and fails if it does not work then. WAY_BACK is one for a
+# change that may pass a point of no return: it gets the trial's directory, and fails and prints why if the earlier files can't work any more.
 trial_begin() {
-  trial=$BEFORE/$1 trial_restart=$2
+  trial=$BEFORE/$1 trial_restart=$2 trial_way_back=${3:-true}
   install -d -m 0700 "$BEFORE" "$trial"
   # The ssh connection may be gone by the end, which must not keep the host from going back.
   trap : PIPE
@@ -40,6 +41,12 @@ keep_before() {
   if [ -e "$1" ]; then link_or_copy "$1" "$note.file"; else : >"$note.absent"; fi
 }
 
+# file_before PATH: prints the path of that file as it was before the open trial, which an earlier run may have begun.
+file_before() {
+  local note=$trial/${1//\//%}.file
+  if [ -e "$note" ]; then echo "$note"; else echo "$1"; fi
+}
+
 # link_or_copy FILE TARGET: replaces TARGET at once. The kubelet passes over the temporary file, as its name begins with a dot.
 link_or_copy() {
   local part=${2%/*}/.part.$$
@@ -48,11 +55,15 @@ link_or_copy() {
   mv -f "$part" "$2"
 }
 
-# trial_end CODE: keeps the change, or takes it back if CODE is not 0.
+# trial_end CODE: keeps the change, or takes it back if CODE is not 0. Without a way back the part stays unfinished, so the next run begins with it.
 trial_end() {
-  local directory=$trial note path
+  local directory=$trial note path why
   trial=""
   if [ "$1" -ne 0 ]; then
+    if ! why=$("$trial_way_back" "$directory"); then
+      echo "${param[host]} keeps its new binaries and settings: $why. Keep the new version in the config, repair the cause, and run pulumi up again." >&4
+      return
+    fi
     echo "-- back to the earlier files"
     for note in "$directory"/*.{file,absent}; do
       [ -e "$note" ] || continue

@@ -59,7 +59,7 @@ describe("the survey of a running node, by the real kubeadm", function () {
         ${phase}`,
       shell: [
         ...["kubeadm-run", "node", "render", "change"].map((file) => `node/scripts/${file}.sh`),
-        ...(role === "master" ? ofMaster : []),
+        ...(role === "master" ? ["etcd/scripts/way-back.sh", ...ofMaster] : []),
       ],
       variables: { ...nodeVariables(cluster), ETCD_ENDPOINTS: "" },
       files: {

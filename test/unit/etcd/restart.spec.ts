@@ -11,6 +11,7 @@ describe("start and restart of an etcd member", () => {
     host = made;
     host.fake("systemctl", '[ "$1" != is-active ] || [ -e /var/etcd-runs ]');
     host.fake("etcdctl", "! grep -q bad /var/etcd/etcd.yaml");
+    host.fake("etcd", "echo etcd Version: 3.6.14");
     host.write(UNIT, "unit");
     host.write("/var/lib/ha-kubernetes/installed/etcd", "sum");
     host.write("/var/etcd/etcd.yaml", "config");
@@ -22,7 +23,7 @@ describe("start and restart of an etcd member", () => {
     host.run(
       {
         phase: `${SHORTER}\n${phase}`,
-        shell: ["etcd/scripts/install-backup.sh", "etcd/scripts/change.sh", "etcd/scripts/etcd.sh"],
+        shell: ["install-backup", "way-back", "change", "etcd"].map((file) => `etcd/scripts/${file}.sh`),
       },
       ["joins=false", "members=h1=192.0.2.1"],
     );

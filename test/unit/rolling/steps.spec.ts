@@ -288,6 +288,16 @@ describe("the steps of a rolling change", () => {
     );
   });
 
+  it("let etcd go back a minor version only until the cluster's version has risen, whatever a member has installed", async () => {
+    const withCluster = (etcdCluster: string) =>
+      setUp().roll((name) => {
+        if (name === "m1") return { versions: { etcd: "3.6.14" } };
+        return name.startsWith("m") ? { parts: ["etcd"], versions: { etcd: "3.7.1" }, etcdCluster } : {};
+      });
+    await withCluster("3.6.0");
+    await assert.rejects(withCluster("3.7.0"), /write 3\.7\.1 again/);
+  });
+
   it("pass a removed API that the config names, and one that goes later", async () => {
     const deprecated = [
       removed,
