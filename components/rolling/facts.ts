@@ -9,12 +9,13 @@ export const MEMBERS_SCRIPT = join(__dirname, "../etcd/scripts/members.sh");
 /** Shell file that prints the voting members of etcd. */
 export const VOTERS_SCRIPT = join(__dirname, "../etcd/scripts/voters.sh");
 
-/** With the functions by which `up` drains nodes, so that both judge alike. */
+/** Shell file with the functions by which `up` drains nodes, so that a preview judges alike, and with `api_kubectl`. */
+export const DRAIN_FUNCTIONS = join(__dirname, "../node/scripts/drain.sh");
+
 const SHELL = [
   MEMBERS_SCRIPT,
-  ...["node/scripts/drain.sh", "controlplane/scripts/published.sh"].map((file) =>
-    join(__dirname, "..", file),
-  ),
+  DRAIN_FUNCTIONS,
+  join(__dirname, "../controlplane/scripts/published.sh"),
   VOTERS_SCRIPT,
   join(__dirname, "scripts/facts.sh"),
 ];

@@ -6,6 +6,7 @@ import type { ClusterRecord } from "../spec/record/record";
 import { restartsSince } from "../spec/restarts";
 import type { ClusterSpec, HostSpec } from "../spec/types";
 import { movingHosts } from "../spec/upgradePath";
+import { checkCalicoStep } from "./calicoStep";
 import { readFacts, type Facts } from "./facts";
 import { impactOf } from "./impact";
 import { drainObstacles, hostsObstacles, obstaclesOf, refusal, unhealthyHosts } from "./obstacles";
@@ -22,6 +23,7 @@ export async function previewRollingChange(
   record: ClusterRecord,
   privateKey?: pulumi.Input<string>,
 ): Promise<void> {
+  await checkCalicoStep(cluster, record, privateKey);
   const restarts = restartsSince(record, cluster);
   if (restarts.programs.length === 0) return;
   const { upgrades, drains } = restarts;

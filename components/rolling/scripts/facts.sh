@@ -35,3 +35,13 @@ workloads() {
     lone: map({pod: "\(.metadata.namespace)/\(.metadata.name)", node: .spec.nodeName} | select(.pod | IN(($lone / "\n")[]))),
     budgets: ($budgets / "\n")}}'
 }
+
+# calico: see CalicoFacts in calicoStep.ts. It asks for the definitions first, as kubectl has only an error for a kind that does not exist.
+calico() {
+  local kinds
+  kinds=$(api_kubectl get customresourcedefinitions {,baseline}adminnetworkpolicies.policy.networking.k8s.io installations.operator.tigera.io \
+    --ignore-not-found -o name | cut -d / -f 2 | paste -sd ,)
+  if [ -n "$kinds" ]; then api_kubectl get "$kinds" -o json; else echo '{"items": []}'; fi | jq -c '.items | {
+    version: (map(select(.kind == "Installation" and .metadata.name == "default"))[0].status.calicoVersion // "" | ltrimstr("v")),
+    adminPolicies: map(select(.kind != "Installation") | "\(.kind)/\(.metadata.name)")}'
+}
