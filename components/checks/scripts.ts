@@ -30,6 +30,10 @@ export const CHECK_VARIABLES = {
  */
 export function standaloneChecks(): string {
   const variables = Object.entries(CHECK_VARIABLES).map(([name, value]) => `${name}=${shellQuote(value)}`);
-  const shell = [pathOf("workloads.sh"), ...CHECK_SCRIPTS].map(shellFile);
+  const shell = [
+    join(__dirname, "../node/scripts/backends.sh"),
+    pathOf("workloads.sh"),
+    ...CHECK_SCRIPTS,
+  ].map(shellFile);
   return [LESS_GARBAGE_COLLECTION, ...variables, ...shell].join("\n");
 }

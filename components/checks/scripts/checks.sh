@@ -30,7 +30,7 @@ set -euo pipefail
 #   factor=N       multiplies these three, and the timeouts of requests; default 1
 #   registries=yes images come from registries, so a pull that failed for a passing reason gets the whole deadline
 #   fast=yes       only reads, creates no pods and repeats no check
-#   workloads=yes  also checks the users' workloads: pods and claims of all namespaces, budgets, events, usage, alerts
+#   workloads=yes  also checks the users' workloads: pods and claims of all namespaces, budgets, webhooks, events, usage, alerts
 #   certificates=no  leaves out the check of certificates
 #   services=HASH  not read; another value makes `up` run the checks again
 #   host_keys=HASH the same

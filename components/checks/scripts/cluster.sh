@@ -55,6 +55,7 @@ choose_server() {
 #   pod|NAMESPACE|NAME|READY|PHASE|NODE|WAITING|CREATED   WAITING: reason and image of each container that waits
 #   pull|||WORDS   before its pod: why an image can't be pulled
 #   ends|||TIME    before a deleted pod: the end of its grace period
+#   owner|||KIND   before the pod of a Job, and before a static pod, whose owner is its Node
 #   set|NAMESPACE|KIND/NAME|WANTED|READY|UPDATED|changed  numbers of pods; `changed`: its controller has not observed the newest generation yet
 #   lease|NAMESPACE|NAME|HOLDER|RENEWED|SECONDS
 #
@@ -139,7 +140,7 @@ look_at_versions() {
 # look_at_system_pods: whether the pods of the cluster's own namespaces run, and none is missing.
 look_at_system_pods() {
   local kind namespace name fields ready phase node waiting created wanted updated changed role part first="" count=0 bad=() masters=()
-  local separate pull="" ends=0 leaves words workers=0 unplaced=() too_large=()
+  local separate pull="" ends=0 leaves words workers=0 unplaced=() too_large=() owner="" of ended=() first_ended=""
   declare -A pods=() lost=()
   while IFS='|' read -r kind namespace name fields; do
     case $kind in
@@ -150,11 +151,12 @@ look_at_system_pods() {
       [ "$ready" = True ] || lost[$name]=1
       ;;
     pull) pull=$fields ;;
+    owner) owner=$fields ;;
     ends) ends=$(date -d "$fields" +%s) ;;
     pod)
       IFS='|' read -r ready phase node waiting created separate <<<"$fields"
       # The registry's answer is at the end of the kubelet's message.
-      words=$pull pull="" leaves=$((ends > asked)) ends=0
+      words=$pull pull="" leaves=$((ends > asked)) ends=0 of=$owner owner=""
       [ "${#words}" -le 240 ] || words="${words%%:*}: ...${words: -200}"
       pods[$name]=1 count=$((count + 1))
       # The node has a finding of its own already.
@@ -163,6 +165,10 @@ look_at_system_pods() {
       # Its set tells whether a pod that leaves has a successor.
       if ((leaves)) || is_new "$created"; then
         count=$((count - 1))
+      # Evictions, shutdowns of nodes and Jobs leave such pods for days. Their sets tell whether one is missing; a static pod has no set.
+      elif [ "$of" = Job ] || { [ "$phase" = Failed ] && [ "$of" != Node ]; }; then
+        count=$((count - 1))
+        ended+=("$name is $phase${waiting:+, ${waiting% }}") first_ended=${first_ended:-"$namespace describe pod $name"}
       elif [ -n "$separate" ] && [ -z "$node" ]; then
         unplaced+=("$name is $phase")
       else
@@ -202,6 +208,9 @@ look_at_system_pods() {
     finding fail system-pods "$(listed "${bad[@]:-there are none}")" "kubectl -n ${first:-kube-system get pods}"
   elif [ "${#too_large[@]}" -gt 0 ]; then
     finding warn system-pods "too few workers for all replicas of $(listed "${too_large[@]}")" "add a worker to the config, then pulumi up"
+  elif [ "${#ended[@]}" -gt 0 ]; then
+    finding warn system-pods "no pod is missing, but these have ended or are attempts of Jobs: $(listed "${ended[@]}")" \
+      "kubectl -n $first_ended; delete a pod that has ended when you know why"
   else
     finding ok system-pods "$count pods run and are ready"
   fi

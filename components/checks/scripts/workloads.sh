@@ -14,6 +14,7 @@ check_workloads() {
   look_at_all_pods
   look_at_volumes
   look_at_budgets
+  look_at_backends
   look_at_events
   look_at_usage
   [[ ,${param[namespaces]:-}, != *,monitoring,* ]] || look_at_alerts
@@ -92,6 +93,20 @@ look_at_budgets() {
       "more replicas or a smaller minAvailable; kubectl get pdb -A"
   else
     finding ok budgets "every PodDisruptionBudget allows an eviction"
+  fi
+}
+
+# look_at_backends: whether the Services of all webhooks and APIServices have a ready endpoint.
+look_at_backends() {
+  local list down=()
+  if ! list=$(backends_down ,customresourcedefinitions kc 60 2>"$work/backends"); then
+    finding warn webhooks "can't be read: $(last_line "$(<"$work/backends")")" "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations,apiservices"
+  elif [ -n "$list" ]; then
+    mapfile -t down <<<"$list"
+    finding warn webhooks "$(listed "${down[@]#*$'\t'}")" \
+      "kubectl -n ${list%%$'\t'*} get pods,endpointslices; if its program was uninstalled, delete that webhook configuration or APIService"
+  else
+    finding ok webhooks "the Services of all webhooks and APIServices have endpoints"
   fi
 }
 

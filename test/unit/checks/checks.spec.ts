@@ -212,6 +212,22 @@ describe("checks.sh", () => {
     it("accept a completed Job", () => {
       assert.equal(withLine(pod("job-x", "False", "Succeeded")), "ok 7 pods run and are ready");
     });
+    it("that have ended with an error are only warned of, also by the checks of `up`", () => {
+      const facts = [...healthy().facts, pod("coredns-x", "False", "Failed")];
+      const complete = { facts: [...facts, "set|kube-system|deployment/coredns|2|2|2|"] };
+      assert.match(fast("system-pods", complete) ?? "", /^warn .*coredns-x is Failed/);
+      assert.equal(run(complete).status, 0);
+      const lacking = { facts: [...facts, "set|kube-system|deployment/coredns|2|1|2|"] };
+      assert.equal(fast("system-pods", lacking), "fail deployment/coredns has 1 of 2");
+    });
+    it("of a Job are only warned of while it tries again", () => {
+      const attempt = `owner|||Job\n${pod("job-x", "False", "Running", "CrashLoopBackOff a/b:0 ")}`;
+      assert.match(withLine(attempt) ?? "", /^warn .*job-x is Running, CrashLoopBackOff/);
+      assert.equal(withLine(`${attempt}\n${pod("x", "False")}`), "fail x is Running but not ready");
+    });
+    it("fail if a static one has ended, as no set counts it", () => {
+      assert.equal(withLine(`owner|||Node\n${pod("etcd-m1", "False", "Failed")}`), "fail etcd-m1 is Failed");
+    });
     it("fail if a set lacks pods", () => {
       assert.equal(
         withLine("set|kube-system|deployment/coredns|2|1|2|"),

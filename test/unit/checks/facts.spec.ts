@@ -22,6 +22,14 @@ describe("the template of the checks, with a real API server", () => {
     );
   });
 
+  it("tells the pod of a Job from others", () => {
+    api.addPod("tries", "w1", {
+      ownerReferences: [{ apiVersion: "batch/v1", kind: "Job", name: "job", uid: "1" }],
+    });
+    const facts = api.asAdmin(["get", "pods", "-o", `go-template=${CHECK_VARIABLES.CHECK_FACTS}`]);
+    assert.match(facts, /^owner\|\|\|Job\npod\|default\|tries\|/m);
+  });
+
   it("tells until when a deleted pod may run", () => {
     api.addPod("leaves", "w1");
     api.asAdmin(["delete", "pod", "leaves", "--wait=false"]);

@@ -29,7 +29,7 @@ export interface FakeCluster {
   mute?: string[];
   /** Output of `kubectl get KIND -A` and `kubectl top nodes` for workloads.sh, by kind. */
   lists?: Partial<
-    Record<"pods" | "volumes" | "budgets" | "events" | "pressure" | "usage" | "alerts", string[]>
+    Record<"pods" | "volumes" | "budgets" | "events" | "pressure" | "usage" | "alerts" | "webhooks", string[]>
   >;
   /** Answer of the metrics API; empty if it does not answer. */
   usage: string;
@@ -94,6 +94,8 @@ case "$*" in
 *"get service kube-dns"*) echo 255.255.255.255 ;;
 *"get persistentvolumes,"*) cat "$FAKE_CLUSTER/list-volumes" ;;
 *"get poddisruptionbudgets"*) cat "$FAKE_CLUSTER/list-budgets" ;;
+*"get validatingwebhookconfigurations,"*) echo "{\\"items\\": [$(cat "$FAKE_CLUSTER/list-webhooks")]}" ;;
+*"get services,endpointslices"*) echo '{"items": []}' ;;
 *"get events"*) cat "$FAKE_CLUSTER/list-events" ;;
 *"get nodes -o"*) cat "$FAKE_CLUSTER/list-pressure" ;;
 *"top nodes"*) cat "$FAKE_CLUSTER/list-usage" ;;
@@ -159,7 +161,16 @@ function runChecks(
   put("usage", cluster.usage === "" ? [] : [cluster.usage]);
   put("deleted", []);
   put("mute", cluster.mute ?? []);
-  for (const kind of ["pods", "volumes", "budgets", "events", "pressure", "usage", "alerts"] as const) {
+  for (const kind of [
+    "pods",
+    "volumes",
+    "budgets",
+    "events",
+    "pressure",
+    "usage",
+    "alerts",
+    "webhooks",
+  ] as const) {
     put(`list-${kind}`, cluster.lists?.[kind] ?? []);
   }
   put("patched", []);

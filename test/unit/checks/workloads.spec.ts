@@ -11,11 +11,11 @@ describe("checks.sh, of what others run on the cluster", () => {
     assert.equal(seen("pods", {}, "--fast"), undefined);
     const { findings } = run({}, "--fast", "workloads=yes");
     const ours = findings.filter(({ check }) =>
-      ["pods", "volumes", "budgets", "events", "resources"].includes(check),
+      ["pods", "volumes", "budgets", "webhooks", "events", "resources"].includes(check),
     );
     assert.deepEqual(
       ours.map(({ verdict }) => verdict),
-      Array(5).fill("ok"),
+      Array(6).fill("ok"),
     );
   });
 
@@ -60,6 +60,18 @@ describe("checks.sh, of what others run on the cluster", () => {
   it("warns of budgets that allow no eviction", () => {
     const budgets = ["shop/db (1 of 1 healthy, 1 must stay)"];
     assert.match(look("budgets", { budgets }) ?? "", /^warn no pod may be evicted.*: shop\/db \(1 of 1/);
+  });
+
+  it("warns of webhooks without endpoints, also of those that convert custom resources", () => {
+    const clientConfig = { service: { namespace: "shop", name: "hook" } };
+    const spec = { conversion: { webhook: { clientConfig } } };
+    const webhooks = [
+      JSON.stringify({ kind: "CustomResourceDefinition", metadata: { name: "carts.shop" }, spec }),
+    ];
+    assert.match(
+      look("webhooks", { webhooks }) ?? "",
+      /^warn conversion webhook of carts\.shop: .*shop\/hook/,
+    );
   });
 
   it("warns of repeated events, but not of old or single ones", () => {
