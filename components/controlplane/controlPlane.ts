@@ -10,7 +10,7 @@ import { configuredLabels, taintParameters } from "../node/configuredLabels";
 import { nodeFiles, nodeVariables } from "../node/files";
 import { nodeLabels } from "../node/labels";
 import { stageSecrets } from "../node/registries";
-import { DRAIN_SCRIPT, NODE_SCRIPTS } from "../node/scripts";
+import { DRAIN_SCRIPTS, NODE_SCRIPTS } from "../node/scripts";
 import type { NamedSecrets } from "../objects/secrets";
 import type { Pki } from "../pki/pki";
 import { guardOf } from "../rolling/lockOfUp";
@@ -169,7 +169,7 @@ function masterScript(name: string, cluster: ClusterSpec, parent: pulumi.Resourc
         join(scripts, "stacked.sh"),
         join(scripts, "dns.sh"),
         join(scripts, "renew-certificates.sh"),
-        DRAIN_SCRIPT,
+        ...DRAIN_SCRIPTS,
         join(scripts, "reboot.sh"),
         join(scripts, "removed-nodes.sh"),
         join(scripts, "labels-service.sh"),

@@ -4,7 +4,7 @@ import * as random from "@pulumi/random";
 import { LIBRARY, RemoteHost, RoleScript, shellFile, type Resources } from "../host";
 import { DIRECT_SCRIPT } from "../host/directScript";
 import { QUORUM_SCRIPT } from "../host/quorumScript";
-import { DRAIN_SCRIPT } from "../node/scripts";
+import { DRAIN_SCRIPTS } from "../node/scripts";
 import { fingerprint } from "../objects/fingerprint";
 import { MEMBERS_SCRIPT } from "../rolling/facts";
 import { etcdHosts } from "../spec/hosts/etcdHosts";
@@ -45,7 +45,7 @@ export class HostRemoval extends pulumi.ComponentResource {
       DIRECT_SCRIPT,
       QUORUM_SCRIPT,
       MEMBERS_SCRIPT,
-      DRAIN_SCRIPT,
+      ...DRAIN_SCRIPTS,
       ...own.map((file) => join(__dirname, `scripts/${file}.sh`)),
     ];
     const script = new RoleScript(

@@ -10,7 +10,9 @@ export const ETCD_PKI = "/etc/etcd/pki";
 /** Shell files for hosts with a member of etcd, which restore it from a snapshot or copy its data from its peers. */
 export const MEMBER_SCRIPTS = [
   QUORUM_SCRIPT,
-  ...["snapshot", "restore", "members", "join"].map((name) => join(__dirname, `scripts/${name}.sh`)),
+  ...["snapshot", "restore", "members", "join", "way-back"].map((name) =>
+    join(__dirname, `scripts/${name}.sh`),
+  ),
 ];
 
 /** Shell file that tells whether data of etcd is this cluster's. */

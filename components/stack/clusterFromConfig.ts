@@ -8,6 +8,7 @@ import { warnOfUnreachableHosts } from "../controlplane/unreachableHosts";
 import { NewHostsCheck } from "../hostCheck/newHostsCheck";
 import { requireReleasedVip } from "../loadbalancer/releasedVip";
 import { withKeys } from "../pki/clusterKeys";
+import { warnOfBackendsDown } from "../rolling/backends";
 import { previewRollingChange } from "../rolling/preview";
 import { parseCluster, type ParseOptions } from "../spec/parse";
 import { ConfigError } from "../spec/problems";
@@ -68,6 +69,7 @@ export async function clusterFromConfig(
   if (access) await previewHosts(spec, access.hosts, privateKey);
   if (before) await previewRollingChange(spec, readRecord(before), privateKey);
   const warned = access && warnOfUnreachableHosts(spec, access.hosts, privateKey);
+  const backends = access && warnOfBackendsDown(spec, privateKey);
   const newHosts = new NewHostsCheck(spec, access?.hosts);
   const cluster = new HaCluster(
     spec.name,
@@ -83,7 +85,7 @@ export async function clusterFromConfig(
     newHosts.holding(pending.ordering(opts)),
   );
   // Only here, as the connections take up to ten seconds, in which Pulumi works already.
-  await Promise.all([warned, newHosts.run(cluster.clusterId, privateKey)]);
+  await Promise.all([warned, backends, newHosts.run(cluster.clusterId, privateKey)]);
   const { kubeconfig, endpoint, statsPassword, grafanaPassword, backupRepositoryPassword } = cluster;
   const outputs: ClusterOutputs = {
     kubeconfig,

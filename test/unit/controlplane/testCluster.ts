@@ -48,7 +48,7 @@ export class TestCluster {
           ${commands}`,
         shell: [
           "etcd/scripts/members.sh",
-          "node/scripts/drain.sh",
+          ...["drain", "backends", "last-replica"].map((file) => `node/scripts/${file}.sh`),
           ...["volumes", "removal-proof", "leave-etcd", "remove-hosts", "membership"].map(
             (file) => `controlplane/scripts/${file}.sh`,
           ),
