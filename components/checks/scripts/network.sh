@@ -124,7 +124,11 @@ make_workload() {
       known=$((known + 1))
       [ "$state" != True ] || ready+=("$name")
       ;;
-    old) [ $((EPOCHSECONDS - $(date -d "$state" +%s))) -lt $((CHECK_LEFTOVER * ${param[factor]:-1})) ] || old+=("$name") ;;
+    old)
+      # By its name too, as an account that may label namespaces need not be one that may delete them.
+      [[ $name == "$CHECK_LABEL"* ]] || continue
+      [ $((EPOCHSECONDS - $(date -d "$state" +%s))) -lt $((CHECK_LEFTOVER * ${param[factor]:-1})) ] || old+=("$name")
+      ;;
     esac
   done <<<"$list"
   if [ "${#ready[@]}" -eq 0 ] || { [ "${#ready[@]}" -lt "$known" ] && [ "$EPOCHSECONDS" -lt $((started + patience / 2)) ]; }; then

@@ -8,6 +8,8 @@ import { testFolder } from "../support/folder";
 
 /** Answers of the fake kubectl and curl. The templates that the checks pass to kubectl are tested in facts.spec.ts and in the lab. */
 export interface FakeCluster {
+  /** Old namespaces that have the label of the checks. */
+  leftovers?: string[];
   /** Lines of CHECK_FACTS. */
   facts: string[];
   /** Seconds until the facts arrive. In them "@N@" stands for the time N seconds before the request. */
@@ -102,7 +104,7 @@ case "$*" in
 *" promtool "*) cat "$FAKE_CLUSTER/list-alerts" ;;
 *"get --raw /readyz"*) echo ok ;;
 *"get --raw /apis/metrics"*) [ -s "$FAKE_CLUSTER/usage" ] && cat "$FAKE_CLUSTER/usage" || { echo "Error from server (ServiceUnavailable)" >&2; exit 1; } ;;
-*"get nodes,namespaces"*) grep ^node "$FAKE_CLUSTER/facts" | while IFS='|' read -r _ _ name ready _; do echo "node|$name|$ready"; done ;;
+*"get nodes,namespaces"*) grep ^node "$FAKE_CLUSTER/facts" | while IFS='|' read -r _ _ name ready _; do echo "node|$name|$ready"; done; cat "$FAKE_CLUSTER/leftovers" ;;
 *"get pods,services"*) cat "$FAKE_CLUSTER/pods" ;;
 *"get persistentvolumeclaim"*) echo pvc-1 ;;
 *" patch "*) echo "$*" >>"$FAKE_CLUSTER/patched" ;;
@@ -160,6 +162,7 @@ function runChecks(
   put("listed", [cluster.listed]);
   put("usage", cluster.usage === "" ? [] : [cluster.usage]);
   put("deleted", []);
+  put("leftovers", (cluster.leftovers ?? []).map((name) => `old|${name}|2020-01-01T00:00:00Z`));
   put("mute", cluster.mute ?? []);
   for (const kind of [
     "pods",

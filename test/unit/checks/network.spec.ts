@@ -66,6 +66,11 @@ describe("checks.sh, of the network", () => {
     const exec = "error: unable to upgrade connection: Forbidden";
     assert.equal(seen("kubelets", { exec }), `fail kubectl exec on m1: ${exec}`);
   });
+  it("deletes the namespaces of killed runs, but no other one that has got their label", () => {
+    run({ leftovers: ["ha-kubernetes-checks-12345678", "shop"] });
+    assert.match(noted("deleted"), /delete namespace ha-kubernetes-checks-12345678 --wait/);
+    assert.doesNotMatch(noted("deleted"), /shop/);
+  });
   it("reports why a check pod does not run", () => {
     const pods = [...healthy().pods.slice(0, -1), "pod/peer-w1|w1||ImagePullBackOff no such image"];
     assert.equal(
