@@ -1,4 +1,4 @@
-// Frozen from eafdd56 by test/releases/freeze.ts. If it fails, fix the package, not this file.
+// Frozen from 2df452a6 by test/releases/freeze.ts. If it fails, fix the package, not this file.
 import * as kubernetes from "@pulumi/kubernetes";
 import { clusterFromConfig } from "../../../../components";
 
