@@ -40,6 +40,7 @@ export class HaCluster extends pulumi.ComponentResource {
         ...(cluster.storage.nfs && { "csi-driver-nfs": nfsChart }),
       },
       cluster.versions,
+      cluster.artifacts.baseUrl,
     );
     const child = { parent: this };
     const { pki, etcd, loadBalancers, controlPlane, workers, rolling, removal } = clusterHosts(

@@ -49,7 +49,7 @@ jobs:
         with:
           pulumi-version: 3.270.0
       - run: npm ci
-      # Without a chart a preview shows what it installs as deleted.
+      # A preview downloads missing charts too, but only warns if that fails, and then shows what they install as deleted.
       - run: npm run charts
       - name: pulumi preview of every stack
         env:

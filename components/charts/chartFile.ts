@@ -2,15 +2,19 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { RunError } from "@pulumi/pulumi";
-import type { Chart } from "./charts";
+import { CHARTS_DIRECTORY, type Chart } from "./charts";
 
 /** Checksums that the package brings; build.sh keeps their place relative to this file. */
 const PACKAGE_SUMS = join(__dirname, "..", "..", "charts", "SHA256SUMS");
 
-/** Command that downloads the charts: a checkout runs the TypeScript and has the npm script, an installed package is compiled and has `ha`. */
-function fetchCommand(word?: string): string {
-  if (__filename.endsWith(".ts")) return `npm run charts${word ? ` -- ${word}` : ""}`;
-  return `node_modules/.bin/ha charts${word ? ` ${word}` : ""}`;
+/** Command that downloads a chart to the directory of a path. A checkout runs the TypeScript; an installed package is compiled. */
+export function fetchCommand({ fetchedAs }: Pick<Chart, "fetchedAs">, path: string): string {
+  const directory = dirname(path);
+  return [
+    __filename.endsWith(".ts") ? "ha charts" : "node_modules/.bin/ha charts",
+    ...(fetchedAs === undefined ? [] : [fetchedAs]),
+    ...(directory === CHARTS_DIRECTORY ? [] : [`--directory '${directory.replaceAll("'", "'\\''")}'`]),
+  ].join(" ");
 }
 
 /** File of a Helm chart on this machine. */
@@ -35,23 +39,24 @@ export function verifyChart(
   { title, file, fetchedAs }: Pick<Chart, "title" | "file" | "fetchedAs">,
   chart: ChartFile = {},
 ): VerifiedChart {
-  const path = chart.path ?? join("charts", file);
-  const fetch = fetchCommand(fetchedAs);
-  if (!existsSync(path)) {
-    throw new ChartError(
-      `${title}'s chart ${path} is not there. Likely cause: it was never fetched on this machine. Next: ${fetch}.`,
-    );
-  }
+  const { path, pinned } = locate({ file }, chart);
+  const fetch = fetchCommand({ fetchedAs }, path);
   const sums = join(dirname(path), "SHA256SUMS");
-  const pinned = chart.sha256 ?? sha256In(sums, path) ?? sha256In(PACKAGE_SUMS, path);
+  if (!existsSync(path)) {
+    const cause =
+      pinned === undefined
+        ? `${sums} has no checksum of it, without which it is not downloaded unasked`
+        : "it was never fetched on this machine";
+    throw new ChartError(`${title}'s chart ${path} is not there. Likely cause: ${cause}. Next: ${fetch}.`);
+  }
   if (pinned === undefined) {
     throw new ChartError(
       `${title}'s chart ${path} has no pinned sha256. Likely cause: it was copied here by hand. ` +
         `Next: ${fetch}, and commit ${sums}.`,
     );
   }
-  const sha256 = createHash("sha256").update(readFileSync(path)).digest("hex");
-  if (sha256 !== pinned.toLowerCase()) {
+  const sha256 = sha256Of(readFileSync(path));
+  if (sha256 !== pinned) {
     throw new ChartError(
       `${title}'s chart ${path} has sha256 ${sha256}, pinned is ${pinned}. ` +
         "Likely cause: the file was changed, or a proxy answered in its place. " +
@@ -61,11 +66,23 @@ export function verifyChart(
   return { path, sha256 };
 }
 
-/** The sha256 of a file in a list that has the format of `sha256sum`. */
-function sha256In(sums: string, path: string): string | undefined {
-  if (!existsSync(sums)) return undefined;
-  const line = readFileSync(sums, "utf8")
-    .split("\n")
-    .find((text) => text.slice(66) === basename(path));
-  return line?.slice(0, 64);
+/** The path of a chart's file, and the checksum that it must have: that of the argument, else the project's, else the package's. */
+export function locate(
+  { file }: Pick<Chart, "file">,
+  { path = join(CHARTS_DIRECTORY, file), sha256 }: ChartFile = {},
+): { path: string; pinned: string | undefined } {
+  const pinnedIn = (sums: string): string | undefined => checksumsIn(sums).get(basename(path));
+  const pinned = sha256 ?? pinnedIn(join(dirname(path), "SHA256SUMS")) ?? pinnedIn(PACKAGE_SUMS);
+  return { path, pinned: pinned?.toLowerCase() };
+}
+
+/** Checksums by file name, from a list that has the format of `sha256sum`. Of two lines for a file, the first counts. */
+export function checksumsIn(sums: string): Map<string, string> {
+  const lines = existsSync(sums) ? readFileSync(sums, "utf8").split(/\r?\n/).filter(Boolean) : [];
+  return new Map(lines.reverse().map((line) => [line.slice(66), line.slice(0, 64)]));
+}
+
+/** sha256 in hex. */
+export function sha256Of(content: Buffer): string {
+  return createHash("sha256").update(content).digest("hex");
 }

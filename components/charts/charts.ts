@@ -12,8 +12,8 @@ const TITLES = {
 /** Names of all charts. */
 export const CHART_NAMES = Object.keys(TITLES) as readonly ChartName[];
 
-/** Script that downloads charts into the directory charts of the current one. */
-export const FETCH_SCRIPT = join(__dirname, "scripts", "fetch-charts.sh");
+/** Directory of the charts' files in a project, unless its stack names another. */
+export const CHARTS_DIRECTORY = "charts";
 
 /** Name of an upstream chart that this package installs. */
 export type ChartName = keyof typeof TITLES;
@@ -30,13 +30,9 @@ export interface Chart {
   readonly fetchedAs?: string;
 }
 
-/** Finds a chart in charts.txt, the list that fetch-charts.sh uses too. @param wanted another version than the package's */
+/** Finds a chart in charts.txt. @param wanted another version than the package's */
 export function chartOf(name: ChartName, wanted?: string): Chart {
-  const line = readFileSync(join(__dirname, "charts.txt"), "utf8")
-    .split("\n")
-    .find((text) => text.startsWith(`${name} `));
-  const [, version, file] = line?.split(" ") ?? [];
-  if (version === undefined || file === undefined) throw new Error(`charts.txt has no chart ${name}`);
+  const { version, file } = lineOf(name);
   const title = TITLES[name];
   if (wanted === undefined || wanted === version) return { title, version, file };
   return { title, version: wanted, file: file.replace(version, wanted), fetchedAs: `${name}@${wanted}` };
@@ -45,4 +41,19 @@ export function chartOf(name: ChartName, wanted?: string): Chart {
 /** The chart that a cluster with these versions needs. Only Calico's follows the config. */
 export function chartFor(name: ChartName, versions?: Pick<Versions, "calico">): Chart {
   return chartOf(name, name === "tigera-operator" ? versions?.calico : undefined);
+}
+
+/** Where upstream publishes a chart: the URL of its file without "https://", and that of the index with its checksum. */
+export function upstreamOf({ file, version }: Chart): { path: string; index: string } {
+  const line = lineOf(CHART_NAMES.find((name) => file.startsWith(`${name}-`)) ?? file);
+  return { path: line.path.replaceAll(line.version, version), index: `https://${line.index}` };
+}
+
+function lineOf(name: string): Record<"version" | "file" | "path" | "index", string> {
+  const line = readFileSync(join(__dirname, "charts.txt"), "utf8")
+    .split("\n")
+    .find((text) => text.startsWith(`${name} `));
+  const [, version, file, path, index] = line?.split(" ") ?? [];
+  if (!version || !file || !path || !index) throw new Error(`charts.txt has no chart ${name}`);
+  return { version, file, path, index };
 }

@@ -1,8 +1,9 @@
 import * as kubernetes from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { Versions } from "../spec/versions";
-import { ChartError, verifyChart, type ChartFile, type VerifiedChart } from "./chartFile";
+import { ChartError, type ChartFile, type VerifiedChart } from "./chartFile";
 import { chartFor, type Chart, type ChartName } from "./charts";
+import { provideChart } from "./provide";
 
 /** Arguments of {@link helmRelease}. */
 export interface HelmReleaseArgs {
@@ -41,27 +42,32 @@ export function helmRelease(
   );
 }
 
-/** Throws a {@link ChartError} that lists all unusable charts, so that `up` fails before it makes any resource. Previews may lack charts. */
+/**
+ * Downloads the missing charts, and throws a {@link ChartError} that lists all unusable ones, so that `up` fails before it makes any resource.
+ * Previews may lack charts.
+ *
+ * @param mirror server that is asked before upstream, and has the files at MIRROR/HOST/PATH
+ */
 export function requireCharts(
   files: Partial<Record<ChartName, ChartFile | undefined>>,
   versions?: Pick<Versions, "calico">,
+  mirror?: string,
 ): void {
-  if (pulumi.runtime.isDryRun()) return;
   const problems = Object.entries(files).flatMap(([name, file]) => {
     try {
-      verifyChart(chartFor(name as ChartName, versions), file);
+      provideChart(chartFor(name as ChartName, versions), file, mirror);
       return [];
     } catch (error) {
       if (!(error instanceof ChartError)) throw error;
       return [error.message];
     }
   });
-  if (problems.length > 0) throw new ChartError(problems.join("\n"));
+  if (problems.length > 0 && !pulumi.runtime.isDryRun()) throw new ChartError(problems.join("\n"));
 }
 
 /**
- * The verified file of a chart. A preview may lack it, for example that of a pull request: the result is then undefined, and a warning says that
- * the preview leaves the product out.
+ * The verified file of a chart, which is downloaded if it is missing. A preview may lack it, for example without internet: the result is then
+ * undefined, and a warning says that the preview leaves the product out.
  */
 export function usableChart(
   chart: Chart,
@@ -69,7 +75,7 @@ export function usableChart(
   resource: pulumi.Resource | undefined,
 ): VerifiedChart | undefined {
   try {
-    return verifyChart(chart, file);
+    return provideChart(chart, file);
   } catch (error) {
     if (!(error instanceof ChartError) || !pulumi.runtime.isDryRun()) throw error;
     void pulumi.log.warn(

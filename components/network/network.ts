@@ -11,7 +11,7 @@ import { KUBE_ROUTER_METRICS_PORT, kubeRouter } from "./kubeRouter";
 export interface NetworkArgs {
   /** The checked cluster; `network.cni` chooses between Calico, kube-router and none. */
   cluster: ClusterSpec;
-  /** Chart of Calico on this machine; default: charts/tigera-operator-vVERSION.tgz, which `ha charts` downloads. */
+  /** Chart of Calico on this machine; default: charts/tigera-operator-vVERSION.tgz, which is downloaded if it is missing. */
   calicoChart?: ChartFile;
 }
 

@@ -170,7 +170,8 @@ describe("storage", () => {
       }
     });
     assert.ok(refused instanceof ChartError);
-    const cure = "is not there. Likely cause: it was never fetched on this machine. Next: npm run charts.";
+    const cure =
+      "is not there. Likely cause: charts/SHA256SUMS has no checksum of it, without which it is not downloaded unasked. Next: ha charts.";
     assert.deepEqual(
       refused.message.split("\n"),
       ["Calico", "Ceph CSI", "NFS CSI"].map((title) => `${title}'s chart charts/none.tgz ${cure}`),

@@ -13,13 +13,15 @@ import {
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { ChartError, chartOf, verifyChart, type ChartFile, type ChartName } from "../../../components/charts";
+import { fetchCharts } from "../../../ha/charts/fetchCharts";
+import { outcomeOf } from "./chartServer";
 import { versionsFor, DEFAULT_KUBERNETES_VERSION } from "../../../components/spec/versions";
 import { CEPH_CSI_IMAGES, NFS_CSI_IMAGES } from "../../../components/spec/services";
 
 const CALICO = chartOf("tigera-operator");
 const NAME = "tigera-operator-v3.31.7.tgz";
 const RELEASE = "github.com/projectcalico/calico/releases/download/v3.31.7";
-const SCRIPTS = resolve(__dirname, "../../../components/charts/scripts");
+const ROOT = resolve(__dirname, "../../..");
 const sha256 = (text: string) => createHash("sha256").update(text).digest("hex");
 
 describe("a chart on this machine", () => {
@@ -57,7 +59,7 @@ describe("a chart on this machine", () => {
         message:
           `Calico's chart ${path} has sha256 ${sha256("changed")}, pinned is ${sha256("chart")}. ` +
           "Likely cause: the file was changed, or a proxy answered in its place. " +
-          "Next: delete it, and npm run charts; don't use it before both agree.",
+          `Next: delete it, and ha charts --directory '${folder}/charts'; don't use it before both agree.`,
       });
     });
 
@@ -65,7 +67,7 @@ describe("a chart on this machine", () => {
       writeFileSync(path, "chart");
       assert.throws(
         () => verify({ path }),
-        /has no pinned sha256.*Next: npm run charts, and commit .*SHA256SUMS/,
+        /has no pinned sha256.*Next: ha charts.*, and commit .*SHA256SUMS/,
       );
     });
 
@@ -74,9 +76,9 @@ describe("a chart on this machine", () => {
         () => verifyChart({ ...CALICO, file: "tigera-operator-v0.0.1.tgz" }),
         (error: unknown) =>
           error instanceof ChartError &&
-          error.message ===
-            `Calico's chart ${join("charts", "tigera-operator-v0.0.1.tgz")} is not there. ` +
-              "Likely cause: it was never fetched on this machine. Next: npm run charts.",
+          /^Calico's chart charts.tigera-operator-v0\.0\.1\.tgz is not there.* Next: ha charts\.$/.test(
+            error.message,
+          ),
       );
     });
   });
@@ -90,7 +92,7 @@ describe("a chart on this machine", () => {
     });
 
     it("has consistent names, versions and URLs in each line of charts.txt", () => {
-      const lines = readFileSync(resolve(SCRIPTS, "../charts.txt"), "utf8").split("\n");
+      const lines = readFileSync(join(ROOT, "components/charts/charts.txt"), "utf8").split("\n");
       const names = lines.flatMap((line) => {
         if (line === "" || line.startsWith("#")) return [];
         const [name = "", version = "", file = "", address = "", index = "", ...more] = line.split(" ");
@@ -105,19 +107,18 @@ describe("a chart on this machine", () => {
 
     it("gives the product's name for messages", () => {
       assert.throws(() => verifyChart({ ...chartOf("ceph-csi-rbd"), file: "none.tgz" }), {
-        message:
-          `Ceph CSI's chart ${join("charts", "none.tgz")} is not there. ` +
-          "Likely cause: it was never fetched on this machine. Next: npm run charts.",
+        message: /^Ceph CSI's chart charts.none\.tgz is not there/,
       });
     });
   });
 
-  describe("fetch-charts.sh", () => {
-    const fetch = (...names: string[]) =>
-      spawnSync("bash", [join(SCRIPTS, "fetch-charts.sh"), ...names, `file://${folder}/mirror`], {
-        cwd: folder,
-        encoding: "utf8",
-      });
+  describe("ha charts", () => {
+    const fetch = (...names: string[]): { status: number; printed: string } => {
+      const { error, printed } = outcomeOf(() =>
+        fetchCharts(names, join(folder, "charts"), `file://${folder}/mirror`),
+      );
+      return { status: error ? 1 : 0, printed: printed + (error?.message ?? "") };
+    };
     const fetchCalico = () => fetch("tigera-operator");
     const publish = (content: string) => publishAt(RELEASE, NAME, content);
     const publishAt = (path: string, file: string, content: string) => {
@@ -128,9 +129,9 @@ describe("a chart on this machine", () => {
 
     it("pins a new file, so that verifyChart accepts it", () => {
       publish("chart");
-      const { status, stdout } = fetchCalico();
+      const { status, printed } = fetchCalico();
       assert.equal(status, 0);
-      assert.match(stdout, /Compare it with 'digest' of version 3\.31\.7 in https:\/\/docs\.tigera\.io\//);
+      assert.match(printed, /Compare it with 'digest' of version 3\.31\.7 in https:\/\/docs\.tigera\.io\//);
       assert.equal(sums(), `${sha256("chart")}  ${NAME}\n`);
       assert.equal(verify({ path }).sha256, sha256("chart"));
     });
@@ -138,19 +139,19 @@ describe("a chart on this machine", () => {
     it("downloads the version that the error about a missing chart names", () => {
       const chart = chartOf("tigera-operator", "3.31.8");
       const file = { path: join(folder, "charts", "tigera-operator-v3.31.8.tgz") };
-      assert.throws(() => verifyChart(chart, file), /Next: npm run charts -- tigera-operator@3\.31\.8/);
+      assert.throws(() => verifyChart(chart, file), /Next: ha charts tigera-operator@3\.31\.8/);
       publishAt(RELEASE.replace("3.31.7", "3.31.8"), chart.file, "newer");
       assert.equal(fetch("tigera-operator@3.31.8").status, 0);
       assert.equal(verifyChart(chart, file).sha256, sha256("newer"));
-      assert.match(fetch("tigera-operator@latest").stderr, /three numbers/);
+      assert.match(fetch("tigera-operator@latest").printed, /three numbers/);
     });
 
     it("downloads the other versions that the project has pinned, as a fresh clone needs them", () => {
-      const chart = chartOf("tigera-operator", "3.32.1");
+      const chart = chartOf("tigera-operator", "3.32.9");
       const file = { path: join(folder, "charts", chart.file) };
       publish("chart");
-      publishAt(RELEASE.replace("3.31.7", "3.32.1"), chart.file, "newer");
-      fetch("tigera-operator@3.32.1");
+      publishAt(RELEASE.replace("3.31.7", "3.32.9"), chart.file, "newer");
+      fetch("tigera-operator@3.32.9");
       assert(!existsSync(path));
       rmSync(file.path);
       assert.equal(fetchCalico().status, 0);
@@ -161,19 +162,41 @@ describe("a chart on this machine", () => {
     it("only warns of such a version that the mirror no longer has", () => {
       writeFileSync(join(folder, "charts", "SHA256SUMS"), `${sha256("old")}  tigera-operator-v3.30.0.tgz\n`);
       publish("chart");
-      const { status, stderr } = fetchCalico();
+      const { status, printed } = fetchCalico();
       assert.equal(status, 0);
-      assert.match(stderr, /v3\.30\.0\.tgz can't be fetched/);
+      assert.match(printed, /v3\.30\.0\.tgz can't be fetched/);
     });
 
     it("fails if such a version has another checksum, and does not advise to delete the pin", () => {
-      const { file } = chartOf("tigera-operator", "3.32.1");
+      const { file } = chartOf("tigera-operator", "3.32.9");
       writeFileSync(join(folder, "charts", "SHA256SUMS"), `${sha256("newer")}  ${file}\n`);
       publish("chart");
-      publishAt(RELEASE.replace("3.31.7", "3.32.1"), file, "changed");
-      const { status, stderr } = fetchCalico();
+      publishAt(RELEASE.replace("3.31.7", "3.32.9"), file, "changed");
+      const { status, printed } = fetchCalico();
       assert.equal(status, 1);
-      assert.doesNotMatch(stderr, /delete/);
+      assert.doesNotMatch(printed, /delete/);
+    });
+
+    it("downloads the version of Calico that new clusters get too", () => {
+      const chart = chartOf("tigera-operator", "3.32.1");
+      // Without the line's end, as some editors leave it.
+      writeFileSync(join(folder, "charts", "SHA256SUMS"), `${sha256("newer")}  ${chart.file}`);
+      publish("chart");
+      publishAt(RELEASE.replace("3.31.7", "3.32.1"), chart.file, "newer");
+      assert.equal(fetchCalico().status, 0);
+      assert.equal(verifyChart(chart, { path: join(folder, "charts", chart.file) }).sha256, sha256("newer"));
+      assert.equal(verify({ path }).sha256, sha256("chart"));
+    });
+
+    it("takes the mirror as a word, as `npm run charts` does, and another directory", () => {
+      publish("chart");
+      const words = ["tigera-operator", `file://${folder}/mirror/`, "--directory", join(folder, "own")];
+      const { status, stderr } = spawnSync("npm", ["run", "charts", "--", ...words], {
+        cwd: ROOT,
+        encoding: "utf8",
+      });
+      assert.equal(status, 0, stderr);
+      assert.equal(verify({ path: join(folder, "own", NAME) }).sha256, sha256("chart"));
     });
 
     it("accepts the same file again, and pins it once", () => {
@@ -187,21 +210,18 @@ describe("a chart on this machine", () => {
       publish("chart");
       fetchCalico();
       publish("changed");
-      const { status, stderr } = fetchCalico();
+      const { status, printed } = fetchCalico();
       assert.equal(status, 1);
-      assert.match(
-        stderr,
-        new RegExp(`has sha256 ${sha256("changed")}, charts/SHA256SUMS says ${sha256("chart")}`),
-      );
+      assert.match(printed, new RegExp(`has sha256 ${sha256("changed")}, pinned is ${sha256("chart")}`));
       assert.equal(readFileSync(path, "utf8"), "chart");
     });
 
     it("leaves no file behind when a download fails", () => {
-      const { status, stderr } = fetchCalico();
+      const { status, printed } = fetchCalico();
       assert.equal(status, 1);
-      assert.match(stderr, /can't be fetched \(curl exit code 37\)/);
+      assert.match(printed, /can't be fetched \(curl exit code 37\)/);
       assert.equal(existsSync(path), false);
-      assert.deepEqual(readdirSync(join(folder, "charts")), ["SHA256SUMS"]);
+      assert.deepEqual(readdirSync(join(folder, "charts")), []);
     });
 
     it("downloads all charts by default, and continues when one fails", () => {
@@ -210,9 +230,9 @@ describe("a chart on this machine", () => {
       writeFileSync(join(folder, "charts", "SHA256SUMS"), own);
       publish("chart");
       publishAt("kubernetes-csi.github.io/csi-driver-nfs", "csi-driver-nfs-4.13.4.tgz", "nfs");
-      const { status, stderr } = fetch();
+      const { status, printed } = fetch();
       assert.equal(status, 1);
-      assert.match(stderr, /^curl: [^\n]*\nfile:\S+ceph-csi-rbd-3\.17\.1\.tgz can't be fetched[^\n]*\n$/);
+      assert.match(printed, /ceph-csi-rbd-3\.17\.1\.tgz can't be fetched/);
       assert.equal(sums(), `${own}${sha256("chart")}  ${NAME}\n`);
       assert(existsSync(join(folder, "charts", "csi-driver-nfs-4.13.4.tgz")));
       publishAt("ceph.github.io/csi-charts/rbd", "ceph-csi-rbd-3.17.1.tgz", "ceph");
@@ -225,11 +245,11 @@ describe("a chart on this machine", () => {
     });
 
     it("lists the known charts when a name is unknown", () => {
-      const { status, stderr } = fetch("ceph");
+      const { status, printed } = fetch("ceph");
       assert.equal(status, 1);
       assert.equal(
-        stderr,
-        "ceph is not a known chart. Next: use one or more of: tigera-operator ceph-csi-rbd csi-driver-nfs\n",
+        printed,
+        "ceph is not a known chart. Next: use one or more of: tigera-operator ceph-csi-rbd csi-driver-nfs",
       );
     });
   });
