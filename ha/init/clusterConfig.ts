@@ -2,6 +2,7 @@ import { overlaps, parseCidr } from "../../components/spec/cidr";
 import { DEFAULT_POD_CIDR } from "../../components/spec/network";
 import { parseCluster } from "../../components/spec/parse";
 import { ConfigError } from "../../components/spec/problems";
+import { ADVISED_CALICO } from "../../components/spec/programVersions";
 import type { ClusterSpec } from "../../components/spec/types";
 import { checkNodeName } from "../../components/spec/validators/names";
 import { DEFAULT_KUBERNETES_VERSION } from "../../components/spec/versions";
@@ -72,6 +73,9 @@ export function clusterConfig(plan: Plan): Written {
   };
   // Twice, as a setting may pass only after a later one, such as a pod network inside the default Service network.
   const refused = add(add([...plan.settings, ...ofHosts]).map(({ setting }) => setting));
+  // Written out, so that the config has that version with any program, and after the loss of the state.
+  if (parseCluster(config).network.cni === "calico")
+    config = { ...config, versions: { calico: ADVISED_CALICO } };
   const { hosts, ...rest } = config;
   const leftOut = [
     ...changedHosts(plan, hosts),
@@ -134,12 +138,12 @@ function baseConfig(plan: Plan): Config {
       ...(keySecret && { privateKey: keySecret }),
       ...(jump && { jump }),
     },
-    // The parts with which whole clusters are tested (docs/limits.md).
     network: {
-      cni: "kube-router",
+      cni: "calico",
       podCidr: freeNetwork("podCidr", plan),
       serviceCidr: freeNetwork("serviceCidr", plan),
     },
+    // The parts with which whole clusters are tested (docs/limits.md).
     monitoring: { grafana: false },
     logs: { store: "victorialogs" },
     hosts: hosts.map(({ address, ssh, facts }, i): HostEntry => {

@@ -84,8 +84,7 @@ async function init(addresses: readonly string[], options: InitOptions): Promise
   if (file === undefined) process.stdout.write(stackText(written.config));
   else addCluster(file, written.config);
   process.stderr.write(report(written, site.leftOut, options));
-  if (file !== undefined)
-    process.stderr.write(`\nWrote ${file}. Review it, then:\n${nextSteps(written, options)}`);
+  if (file !== undefined) process.stderr.write(`\nWrote ${file}. Review it, then:\n${nextSteps(options)}`);
 }
 
 async function fileOf({ configFile, stack }: InitOptions): Promise<string> {
@@ -127,7 +126,7 @@ function report(
   ].join("\n");
 }
 
-function nextSteps({ spec }: Written, { identity, stack, configFile }: InitOptions): string {
+function nextSteps({ identity, stack, configFile }: InitOptions): string {
   const selection = [
     ...(stack === undefined ? [] : [` --stack ${shellQuote(stack)}`]),
     ...(configFile === undefined ? [] : [` --config-file ${shellQuote(configFile)}`]),
@@ -137,7 +136,6 @@ function nextSteps({ spec }: Written, { identity, stack, configFile }: InitOptio
     ...(identity === undefined
       ? []
       : [`pulumi config set${selection} --secret ha-kubernetes:${KEY_SECRET} <${shellQuote(identity)}`]),
-    ...(spec.network.cni === "calico" ? [`ha charts tigera-operator@${spec.versions.calico}`] : []),
     `ha${selection} check`,
     `pulumi up${selection}`,
   ]

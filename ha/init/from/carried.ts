@@ -1,4 +1,3 @@
-import { ADVISED_CALICO } from "../../../components/spec/programVersions";
 import { showValue } from "../../../components/spec/problems";
 import type { Setting } from "../site";
 
@@ -34,16 +33,11 @@ export class Carried {
     if (sorted.length > 0) this.leave(`${owner} without a counterpart`, sorted.join(", "));
   }
 
-  /** Takes the pod network. Any other than Calico becomes kube-router, with which whole clusters are tested. */
+  /** Takes the pod network. Any other than kube-router becomes Calico. */
   takeCni(from: string, name: string | undefined): void {
-    if (name === "calico") {
-      this.take(from, "network.cni", name);
-      this.take(from, "versions.calico", ADVISED_CALICO);
-    } else if (name !== undefined && !/^kube-?router$/.test(name))
-      this.leave(
-        from,
-        `${name} becomes kube-router; to install your own pod network, write network.cni: none`,
-      );
+    if (name === undefined || name === "calico") return;
+    if (/^kube-?router$/.test(name)) this.take(from, "network.cni", "kube-router");
+    else this.leave(from, `${name} becomes Calico; to install your own pod network, write network.cni: none`);
   }
 
   /** Takes kube-proxy's mode, unless it is on its way out of Kubernetes. */

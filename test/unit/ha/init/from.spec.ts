@@ -53,6 +53,14 @@ describe("ha init --from", () => {
     assert.deepEqual(readSite(join(KUBESPRAY, "hosts.yaml")), site);
   });
 
+  it("keeps kube-router, without a version of Calico", () => {
+    const k0sctl = readFileSync(join(__dirname, "data", "k0sctl.yaml"), "utf8");
+    const { config, spec } = convert(
+      read("k0sctl.yaml", k0sctl.replace("provider: custom", "provider: kuberouter")),
+    );
+    assert.deepEqual([spec.network.cni, config["versions"]], ["kube-router", undefined]);
+  });
+
   it("carries over Kubespray's settings by Ansible's precedence", () => {
     const { config, spec } = convert(readSite(join(KUBESPRAY, "inventory.ini")));
     assert.deepEqual([spec.profile, spec.topology, spec.loadBalancer.mode], ["small", "stacked", "external"]);
@@ -118,7 +126,7 @@ describe("ha init --from", () => {
     );
     assert.deepEqual(
       [spec.profile, spec.versions.kubernetes, spec.endpoint.address, spec.network.cni, spec.network.podCidr],
-      ["compact", "1.36.3", "192.168.10.100", "kube-router", "10.32.0.0/16"],
+      ["compact", "1.36.3", "192.168.10.100", "calico", "10.32.0.0/16"],
     );
     for (const name of ["spec.hosts[4]", "ssh.keyPath", "--token", "network.cni: none", "spec.extensions"])
       assert(lost.includes(name), `${name} is not in: ${lost}`);

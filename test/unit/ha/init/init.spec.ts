@@ -80,7 +80,10 @@ describe("ha init", () => {
     execFileSync("ssh-keygen", ["-H", "-f", join(folder(), "known")], { stdio: "ignore" });
     await init(...targets());
     const spec = written();
-    assert.deepEqual([spec.name, spec.profile, spec.network.cni], ["office", "compact", "kube-router"]);
+    assert.deepEqual(
+      [spec.name, spec.profile, spec.network.cni, spec.versions.calico],
+      ["office", "compact", "calico", "3.32.1"],
+    );
     assert.deepEqual(
       spec.hosts.masters.map(({ name, address, ssh }) => [name, address, ssh.address, ssh.port, ssh.hostKey]),
       servers.map(({ port, hostKey }, i) => [
