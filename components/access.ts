@@ -1,4 +1,5 @@
 import { checkParameters } from "./checks/parameters";
+import { RELEASE } from "./release";
 import type { ClusterSpec, HostSpec } from "./spec/types";
 import { allHosts } from "./spec/hosts/roles";
 
@@ -18,6 +19,8 @@ export interface Access {
   readonly sshPrivateKey?: string;
   /** `timeoutFactor` of the config. */
   readonly timeoutFactor?: number;
+  /** Version of the package that wrote this; absent before 0.6.0. */
+  readonly release?: string;
   /** Parameters of the cluster's checks: the expected state. */
   readonly checks: Readonly<Record<string, string>>;
 }
@@ -33,6 +36,7 @@ export function accessTo(cluster: ClusterSpec, clusterId: string, sshPrivateKey?
     hosts: allHosts(cluster),
     ...(cluster.timeoutFactor !== undefined && { timeoutFactor: cluster.timeoutFactor }),
     ...(sshPrivateKey !== undefined && { sshPrivateKey }),
+    release: RELEASE,
     checks: checkParameters(cluster),
   };
 }

@@ -20,6 +20,7 @@ export * from "./network";
 export * from "./pki/certificates";
 export * from "./pki/clusterKeys";
 export * from "./pki/pki";
+export { RELEASE } from "./release";
 export { previewRollingChange } from "./rolling/preview";
 export { RollingChange, type RollingChangeArgs, type StagedGroup } from "./rolling/rollingChange";
 export * from "./samples";

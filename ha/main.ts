@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 import { Command } from "commander";
+import { RELEASE } from "../components/release";
 import { addAdopt } from "./adopt/adopt";
 import { addBackup } from "./backup/backup";
 import { addCharts } from "./charts/charts";
@@ -15,6 +16,7 @@ import { addRestore } from "./restore/restore";
 
 const program = new Command("ha")
   .description("Check, back up, restore and repair the Kubernetes cluster of a Pulumi stack")
+  .version(RELEASE, "-V, --version", "print the version of ha-kubernetes")
   .option("-s, --stack <name>", "stack of the cluster; default: the selected stack")
   .option("--config-file <file>", "config file of that stack; default: Pulumi.STACK.yaml")
   .configureHelp({ showGlobalOptions: true })

@@ -5,6 +5,7 @@ import { ETCD_TUNING } from "./etcd";
 import { MONITORING_DEFAULTS } from "./monitoring";
 import { NODE_CIDR_MASK_SIZE } from "./network";
 import { formatRange, PROFILE_NAMES, PROFILES, type ProfileName } from "./profiles";
+import { ADVISED_CALICO } from "./programVersions";
 import { clusterSchema } from "./schema";
 import { BUNDLE_ONLY_VERSIONS, PINNED_VERSIONS, versionsFor } from "./versions";
 
@@ -81,7 +82,7 @@ export function versionTable(): string {
         v.cniPlugins,
         v.coredns,
         v.pause,
-        v.calico,
+        ADVISED_CALICO,
         v.kubeRouter,
       ],
     ];

@@ -14,8 +14,8 @@ export const DEFAULT_VERSIONS = {
 } as const;
 
 /**
- * The Calico that upstream tests with the default Kubernetes, for new configs to name. It is not the default, as the charts and bundles of
- * programs that name no version lack it.
+ * The Calico that upstream tests with the default Kubernetes. New clusters get it from `ha init` and `clusterFromConfig`. It is not the
+ * parser's default, as a program without a record can't tell a new cluster from a running one, which must keep its version.
  */
 export const ADVISED_CALICO = "3.32.1";
 
@@ -32,10 +32,14 @@ const SUPPORTED: Record<OwnProgram, readonly string[]> = {
   kubeRouter: ["2."],
 };
 
-const version = (program: OwnProgram, name: string): z.ZodOptional<z.ZodType<string>> =>
+const version = (
+  program: OwnProgram,
+  name: string,
+  byDefault = `${DEFAULT_VERSIONS[program]} for a new cluster`,
+): z.ZodOptional<z.ZodType<string>> =>
   text((value) => check(program, value))
     .optional()
-    .meta(about(`${name}: ${choices(program)}.`, `${DEFAULT_VERSIONS[program]} for a new cluster`));
+    .meta(about(`${name}: ${choices(program)}.`, byDefault));
 
 /** Section `versions`. */
 export const versionsSchema = z
@@ -44,7 +48,11 @@ export const versionsSchema = z
     containerd: version("containerd", "containerd"),
     runc: version("runc", "runc"),
     cniPlugins: version("cniPlugins", "CNI plugins"),
-    calico: version("calico", "Calico"),
+    calico: version(
+      "calico",
+      "Calico",
+      `${ADVISED_CALICO} for a new cluster, with [exceptions](artifacts.md#calicos-version)`,
+    ),
     kubeRouter: version("kubeRouter", "kube-router"),
   })
   .optional()

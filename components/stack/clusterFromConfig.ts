@@ -9,6 +9,7 @@ import { NewHostsCheck } from "../hostCheck/newHostsCheck";
 import { requireReleasedVip } from "../loadbalancer/releasedVip";
 import { withKeys } from "../pki/clusterKeys";
 import { warnOfBackendsDown } from "../rolling/backends";
+import { RELEASE } from "../release";
 import { previewRollingChange } from "../rolling/preview";
 import { parseCluster, type ParseOptions } from "../spec/parse";
 import { ConfigError } from "../spec/problems";
@@ -32,6 +33,8 @@ export interface ClusterOutputs
   readonly access: pulumi.Output<Access>;
   /** The record of the cluster, with which the next run compares the config. */
   readonly builtWith: pulumi.Output<BuiltWith>;
+  /** Version of this package that ran the last complete `up`; for people, so a program may leave it out. */
+  readonly release?: pulumi.Output<string>;
 }
 
 /** Result of {@link clusterFromConfig}. */
@@ -60,7 +63,8 @@ export async function clusterFromConfig(
     etcdCa: config.ownCa("etcdCa"),
   };
   const pending = new PendingValues();
-  const input = (await pending.resolve(written, access)) ?? config.cluster();
+  const given = (await pending.resolve(written, access)) ?? config.cluster();
+  const input = before ? given : config.withFirstCalico(given, charts.calicoChart);
   const spec = checked(input, { builtWith: before, ownCas, renames: true }, pending);
   const adopted = config.adoptedKeys(readRecord(before ?? {}).adopted);
   const privateKey = config.privateKey(spec);
@@ -98,6 +102,7 @@ export async function clusterFromConfig(
     ),
     // Recorded only after the checks have passed: until then every setting may still change.
     builtWith: cluster.findings.apply(() => builtWith(spec, adopted ? asAdopted(before) : before)),
+    release: cluster.findings.apply(() => RELEASE),
   };
   return { cluster, spec, outputs };
 }

@@ -3,6 +3,7 @@ import { findingsTable, parseFindings, verdictOf, type Finding } from "../../com
 import { standaloneChecks } from "../../components/checks/scripts";
 import { shellQuote } from "../../components/host/quote";
 import { answersBySsh, type Remote } from "../../components/host/remote";
+import { RELEASE } from "../../components/release";
 import { findCauses, withNames, type Cause } from "./causes";
 import { judgeKubeconfig } from "./certificates";
 import { messageOf } from "../shared/errors";
@@ -24,6 +25,7 @@ export function addHealth(program: Command): void {
       "after",
       `
 Changes nothing. Findings are sorted by severity, each with the next command.
+The last line names the release of ha-kubernetes that ran the last complete pulumi up.
 Exit codes: 0 fine, 1 warnings, 2 broken, 3 unknown.
 
 Examples:
@@ -32,14 +34,22 @@ Examples:
     )
     .action(async (_, command: Command) => {
       const { json, ...stack } = command.optsWithGlobals<StackSelection & { json?: true }>();
-      const causes = await withHosts(stack, check);
-      process.stdout.write(
-        json
-          ? `${JSON.stringify({ verdict: verdictOf(causes), findings: causes }, null, 2)}\n`
-          : causesTable(causes),
-      );
+      const { causes, release } = await withHosts(stack, async (hosts, progress) => ({
+        causes: await check(hosts, progress),
+        release: hosts.access.release,
+      }));
+      process.stdout.write(healthReport(causes, release, json));
       process.exitCode = EXIT_CODES[verdictOf(causes)];
     });
+}
+
+/** What `ha health` prints. @param release the one that ran the last complete `up`, if the stack tells it */
+export function healthReport(causes: readonly Cause[], release: string | undefined, json = false): string {
+  if (json)
+    return `${JSON.stringify({ verdict: verdictOf(causes), release: release ?? null, findings: causes }, null, 2)}\n`;
+  const last = release === undefined ? "an unknown release of ha-kubernetes" : `ha-kubernetes ${release}`;
+  const own = release === RELEASE ? "" : `; this is ha ${RELEASE}`;
+  return `${causesTable(causes)}\nThe cluster was last changed by ${last}${own}.\n`;
 }
 
 async function check(hosts: Hosts, progress: Progress, kubeconfig: string): Promise<Cause[]> {

@@ -5,6 +5,7 @@ import { parseCluster } from "../../components/spec/parse";
 import { readRecord, type BuiltWith } from "../../components/spec/record/builtWith";
 import type { ClusterSpec } from "../../components/spec/types";
 import { withConfiguredSsh } from "./configuredSsh";
+import { lastRelease } from "./lastRelease";
 
 /** The outputs of a stack that the commands use. */
 export interface Outputs {
@@ -29,13 +30,13 @@ export async function readOutputs(stack: StackSelection): Promise<Outputs> {
 }
 
 async function stackOutputs(stack: StackSelection): Promise<Outputs> {
-  const { access, kubeconfig = "" } = await outputsSoFar(stack);
+  const { access, builtWith, kubeconfig = "" } = await outputsSoFar(stack);
   if (access === undefined)
     throw new Error(
       "the stack has no output with its hosts: there was no successful pulumi up with this release yet, " +
         "or the program does not export the outputs of clusterFromConfig. Next: pulumi up",
     );
-  return { access, kubeconfig };
+  return { access: { ...access, release: lastRelease({ access, builtWith }) }, kubeconfig };
 }
 
 /** A stack's outputs, with decrypted secrets; none before its first `up`. */

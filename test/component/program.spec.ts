@@ -6,7 +6,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { CANARY, record, type StackOutputs } from "./support/engine";
-import { builtWith as recordOf, parseCluster, type Access, type ClusterKeys } from "../../components";
+import {
+  builtWith as recordOf,
+  parseCluster,
+  readRecord,
+  RELEASE,
+  type Access,
+  type ClusterKeys,
+} from "../../components";
 import { testCa } from "../unit/loadbalancer/certificates";
 import { need } from "../unit/support/programs";
 import { written, type StackName, type Written } from "./support/stacks";
@@ -19,6 +26,7 @@ interface Exports {
   kubeconfig: pulumi.Output<string>;
   endpoint: pulumi.Output<string>;
   statsPassword: pulumi.Output<string | undefined>;
+  release: pulumi.Output<string>;
   access: pulumi.Output<Access>;
   builtWith: pulumi.Output<Record<string, string>>;
 }
@@ -70,6 +78,18 @@ describe("program of a stack", () => {
     assert.equal(await pulumi.isSecret(exports.statsPassword), true);
   });
 
+  it("exports its release", async () => {
+    assert.equal(await value((await program("small")).exports.release), RELEASE);
+  });
+
+  it("gives a new cluster the Calico that upstream tests, and lets a running one keep its own", async () => {
+    const calico = async (before?: StackOutputs) =>
+      readRecord(await value((await program("small", undefined, {}, before)).exports.builtWith)).versions
+        ?.calico;
+    assert.equal(await calico(), "3.32.1");
+    assert.equal(await calico({ builtWith: recordOf(parseCluster(written("small"))) }), "3.31.7");
+  });
+
   it("takes the private key from the secret that the config names", async () => {
     const { run } = await program("medium", undefined, { sshPrivateKey: `${CANARY}-ssh` });
     for (const { name, inputs } of run.of("command:remote:Command")) {
@@ -87,6 +107,7 @@ describe("program of a stack", () => {
       topology: "stacked",
       endpoint: { address: "192.168.10.100", port: 6443, dnsName: "k8s-api.example.com" },
       sshPrivateKey: `${CANARY}-ssh`,
+      release: RELEASE,
     });
     assert.match(clusterId, /^[0-9a-f]{16}$/);
     const declared = written("medium").hosts.map(({ name }) => name);
@@ -252,7 +273,7 @@ describe("program of a stack", () => {
       program("small", undefined, {}, { builtWith: { format: "99" } }),
       (error: unknown) => {
         assert.ok(pulumi.RunError.isInstance(error));
-        assert.match(error.message, /has format 99/);
+        assert.match(error.message, /written by a later release/);
         return true;
       },
     );

@@ -121,6 +121,13 @@ describe("the package, installed outside the checkout", function () {
         assert.equal(status, 3);
       });
 
+      it("has its version, license, changelog and security policy", () => {
+        const { version } = JSON.parse(read("package.json")) as { version: string };
+        assert.equal(outside.run(["node_modules/.bin/ha", "--version"], projects[way]), `${version}\n`);
+        for (const file of ["LICENSE", "CHANGELOG.md", "SECURITY.md"])
+          assert(existsSync(join(packageIn(projects[way]), file)), file);
+      });
+
       it("has a policy pack that serves every rule", async () => {
         const served = await policiesOf(join(packageIn(projects[way]), "dist", "policies"));
         assert.deepEqual(served, ["plan", ...RULES.map(({ name }) => name)]);
@@ -178,7 +185,7 @@ describe("the package, installed outside the checkout", function () {
     for (const type of ["pulumi:pulumi:StackReference", "ha-kubernetes:index:HaCluster"])
       assert(types.includes(type), type);
     assert.match(whole.asked.find(({ name }) => name === "team")?.provider ?? "", /small-stacked-api/);
-    for (const name of ["access", "builtWith", "kubeconfig"]) assert(name in whole.exported, name);
+    for (const name of ["access", "builtWith", "kubeconfig", "release"]) assert(name in whole.exported, name);
   });
 
   describe("the example reuse", () => {

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { mock } from "node:test";
 import * as pulumi from "@pulumi/pulumi";
+import { RELEASE, type Access } from "../../components";
 import { CANARY, record, type Run } from "../component/support/engine";
 import type { Example } from "./support/examples";
 import { FORMATS, frozen, RELEASES, ROOT } from "./support/releases";
@@ -102,6 +103,11 @@ describe("programs that the releases shipped, with today's package", () => {
           if (typeof was.value === "string") assert.equal(now.value, was.value, name);
         }
       });
+
+      if (format !== "1")
+        it("index.ts tells `ha` the release that runs it", async () => {
+          assert.equal(((await resolved(its.outputs["access"])).value as Access).release, RELEASE);
+        });
 
       it("today's index.ts reads all its config keys", () => {
         assert.ok(its.asked.includes("ha-kubernetes:clusterCaKey"));

@@ -8,8 +8,8 @@ host_format() {
   local noted
   read_note noted format || noted=2
   [[ $noted =~ ^[0-9]+$ ]] || die "$STATE_DIR/format holds no number" "it was edited, or the disk failed" "delete the file, then run the command again"
-  [ "$noted" -le "$FORMAT" ] || die "the records on this host have format $noted, and this release of ha-kubernetes knows formats up to $FORMAT" \
-    "a later release has run on this cluster" "install that release, then pulumi up again"
+  [ "$noted" -le "$FORMAT" ] || die "this release of ha-kubernetes is too old for the records on this host" \
+    "a later release has run on this cluster" "install that release (ha --version prints it on the machine that ran it), then pulumi up again"
   [ "$noted" -lt "$FORMAT" ] || return 0
   [ "$noted" -ge 3 ] || notes_to_format_3
   echo "$FORMAT" | put_file "$STATE_DIR/format" 0644

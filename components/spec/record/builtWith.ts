@@ -43,8 +43,8 @@ export function readRecord(stored: BuiltWith): ClusterRecord {
   const format = Number(stored["format"] ?? 0);
   if (format > FORMAT)
     throw unreadable(
-      `has format ${format}, and this release of ha-kubernetes knows formats up to ${FORMAT}`,
-      "install the release that ran the last pulumi up, or a later one",
+      "was written by a later release of ha-kubernetes than this one",
+      "install the release that ran the last pulumi up, or a later one; pulumi stack output release names it",
     );
   try {
     const flat = fromFlat(stored);

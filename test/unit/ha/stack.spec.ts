@@ -21,7 +21,7 @@ describe("errors of the stack's outputs and config", () => {
   it("refuse the stack of a later release", async () => {
     const outputs = JSON.stringify({ builtWith: { format: String(FORMAT + 1) } });
     writeFileSync(join(folder, "pulumi"), `#!/bin/sh\necho '${outputs}'\n`, { mode: 0o755 });
-    await rejects(readOutputs({}), new RegExp(`format ${FORMAT + 1}`));
+    await rejects(readOutputs({}), /written by a later release/);
   });
 
   // The messages of Pulumi 3.274.

@@ -35,7 +35,7 @@ describe("the record of a cluster", () => {
 
   it("is refused in a newer format", () => {
     const [problem = ""] = problemsOf(goodConfig(), { builtWith: { ...stored, format: String(FORMAT + 1) } });
-    match(problem, new RegExp(`has format ${FORMAT + 1}.* up to ${FORMAT}`));
+    match(problem, /written by a later release/);
   });
 
   for (const record of ["", "{", "{}", '{"settings": {"name": 1}, "hosts": [], "adopted": false}'])
