@@ -3,11 +3,14 @@ import * as kubernetes from "@pulumi/kubernetes";
 import type { types } from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { shellFile } from "../host";
+import { withoutHeader } from "../host/shellHeader";
 import { clusterAccount } from "../objects/account";
 import { daemonSet } from "../objects/daemonSet";
 import { fingerprint } from "../objects/fingerprint";
 import { LIVENESS, READINESS } from "../objects/pods";
+import { closesAdminPort } from "../spec/routerAdminPort";
 import type { ClusterSpec } from "../spec/types";
+import { byVersion } from "../spec/versionNumbers";
 import { kubeRouterBgpArgs } from "./bgp";
 import { maxUnavailableNodes } from "./maxUnavailable";
 import { podMtu } from "./mtu";
@@ -23,7 +26,7 @@ export const HEALTH_PORT = 20244;
 /**
  * Port of /metrics on every node, as in kube-router's docs; by default metrics are off.
  *
- * @see https://github.com/cloudnativelabs/kube-router/blob/v2.1.0/docs/metrics.md
+ * @see https://github.com/cloudnativelabs/kube-router/blob/v2.11.1/docs/metrics.md
  */
 export const KUBE_ROUTER_METRICS_PORT = 8080;
 
@@ -33,13 +36,13 @@ const RUN_FOLDER = "/run/kube-router";
 /**
  * Installs kube-router, which connects pods by BGP between all nodes, and enforces NetworkPolicies. Services stay with kube-proxy.
  *
- * @see https://github.com/cloudnativelabs/kube-router/blob/v2.1.0/docs/user-guide.md
+ * @see https://github.com/cloudnativelabs/kube-router/blob/v2.11.1/docs/user-guide.md
  */
 export function kubeRouter(name: string, cluster: Spec, opts: pulumi.CustomResourceOptions): void {
   const metadata = { name: "kube-router", namespace: NAMESPACE, labels: LABELS };
   const resource = `${name}-kube-router`;
   const account = clusterAccount(resource, metadata, RULES, opts);
-  const data = kubeRouterFiles(podMtu(cluster.network));
+  const data = kubeRouterFiles(cluster.versions.kubeRouter, podMtu(cluster.network));
   const files = new kubernetes.core.v1.ConfigMap(resource, { metadata, data }, opts);
   daemonSet(
     resource,
@@ -61,7 +64,7 @@ export function kubeRouter(name: string, cluster: Spec, opts: pulumi.CustomResou
 }
 
 /** Command-line arguments of kube-router: those that differ from its defaults, or matter here. */
-export function kubeRouterArgs({ network }: Pick<ClusterSpec, "network">): string[] {
+export function kubeRouterArgs({ network, versions }: Pick<ClusterSpec, "network" | "versions">): string[] {
   return [
     "--run-router=true",
     "--run-firewall=true",
@@ -78,6 +81,7 @@ export function kubeRouterArgs({ network }: Pick<ClusterSpec, "network">): strin
     // NetworkPolicies allow traffic to these addresses; they are enforced at the pods behind the Service.
     `--service-cluster-ip-range=${network.serviceCidr}`,
     `--metrics-port=${KUBE_ROUTER_METRICS_PORT}`,
+    ...(closesAdminPort(versions) ? ["--gobgp-admin-port=0"] : []),
     // Otherwise it would overwrite the MTU in the CNI configuration.
     ...(network.mtu === undefined ? [] : ["--auto-mtu=false"]),
     ...kubeRouterBgpArgs(network),
@@ -103,7 +107,7 @@ function overlayArgs(encapsulation: ClusterSpec["network"]["encapsulation"]): st
 }
 
 /** Files of the pods: the start script, and the CNI configuration to which kube-router adds the node's pod network. */
-export function kubeRouterFiles(mtu?: number): Record<string, string> {
+export function kubeRouterFiles(version: string, mtu?: number): Record<string, string> {
   const conflist = {
     cniVersion: "1.0.0",
     name: "kube-router",
@@ -125,8 +129,21 @@ export function kubeRouterFiles(mtu?: number): Record<string, string> {
   };
   return {
     "cni.conflist": `${JSON.stringify(conflist, undefined, 2)}\n`,
-    "start.sh": shellFile(join(__dirname, "scripts", "kube-router.sh")),
+    "start.sh": startScript(version),
   };
+}
+
+/** kube-router 2.8.0 replaced its metric of the number of nodes by one for each peer. */
+function listsPeers(version: string): boolean {
+  return byVersion(version, "2.8.0") >= 0;
+}
+
+/** The start script. Later versions get another `has_routes`, not a script for all versions, as any new text restarts the pods of running clusters. */
+function startScript(version: string): string {
+  const script = (name: string): string => shellFile(join(__dirname, "scripts", name));
+  const start = script("kube-router.sh");
+  if (!listsPeers(version)) return start;
+  return start.replace(/^# has_routes:[^]*?^}$/m, () => withoutHeader(script("routes-by-peers.sh")));
 }
 
 /** Rights to read the objects that kube-router watches (informers in its pkg/cmd). It needs no right to write, as it handles no Services here. */
@@ -142,6 +159,7 @@ const RULES: types.input.rbac.v1.PolicyRule[] = [
 
 function podSpec(cluster: Spec): types.input.core.v1.PodSpec {
   const probe = { httpGet: { path: "/healthz", port: HEALTH_PORT, host: "127.0.0.1" } };
+  const routers = cluster.network.bgp?.peers.map(({ address }) => address) ?? [];
   const hostPath = (name: string, path: string, type: string) => ({ name, hostPath: { path, type } });
   return {
     serviceAccountName: "kube-router",
@@ -165,6 +183,9 @@ function podSpec(cluster: Spec): types.input.core.v1.PodSpec {
           { name: "POD_NAME", valueFrom: { fieldRef: { fieldPath: "metadata.name" } } },
           { name: "METRICS_PORT", value: String(KUBE_ROUTER_METRICS_PORT) },
           { name: "KUBE_ROUTER_CNI_CONF_FILE", value: `${RUN_FOLDER}/10-kuberouter.conflist` },
+          ...(listsPeers(cluster.versions.kubeRouter) && routers.length > 0
+            ? [{ name: "ROUTERS", value: routers.join("|") }]
+            : []),
         ],
         // /healthz fails when one of kube-router's loops has not finished within its period, 5 minutes by default.
         readinessProbe: { ...probe, ...READINESS, periodSeconds: 3 },

@@ -3,9 +3,12 @@ set -euo pipefail
 
 readonly FIREWALL_UNIT=/etc/systemd/system/$OWN-firewall.service
 
-# host_firewall: limits who can read this host's metrics, and applies the rules of its role. Does nothing for roles without a firewall.
+# host_firewall: limits who can read this host's metrics, and applies the rules of its role. A role without a firewall loses the one that it had.
 host_firewall() {
-  embedded firewall.nft >/dev/null || return 0
+  if ! embedded firewall.nft >/dev/null; then
+    [ ! -e "$FIREWALL_RULES" ] || host_firewall_stop
+    return
+  fi
   local edit=""
   # The site's Prometheus may be in any network.
   [ ! -e "$STATE_DIR/other-exporter" ] || embedded exporter.conf >/dev/null || edit='s/, 9100 }/ }/'
@@ -20,9 +23,14 @@ host_firewall_packages() {
   ! embedded firewall.nft >/dev/null || ensure_packages nft=nftables
 }
 
-host_firewall_off() {
+# host_firewall_stop: removes the rules from the kernel and the host. Their file goes last, so that the run after a killed one does the rest.
+host_firewall_stop() {
   systemctl disable --quiet --now "$OWN-firewall.service" 2>/dev/null || true
   nft delete table inet "${OWN//-/_}" 2>/dev/null || true
-  rm -f "$FIREWALL_UNIT"
+  rm -f "$FIREWALL_UNIT" "$FIREWALL_RULES"
+}
+
+host_firewall_off() {
+  host_firewall_stop
   rm -rf "${FIREWALL_RULES%/*}"
 }
