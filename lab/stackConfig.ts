@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { parse, stringify } from "yaml";
 import { DATABASE_IMAGES } from "../components/spec/samples";
 import { BUNDLE_SERVER, OBJECT_STORE, STACK, type Lab } from "./lab";
+import { labVersions } from "./labVersions";
 import { BUCKET } from "./objectStore";
 import { chartsOf } from "./ownFiles";
 import { hostsOf, profileOf, type Part, type Shape } from "./labHosts";
@@ -24,7 +25,7 @@ export const STORE_KEYS = { accessKeySecret: "backupAccessKey", secretKeySecret:
 
 /**
  * Writes the lab's stack config; secrets and the salt in the file stay.
- * It differs from an operator's config in the inventory, the artifact source, a limit for etcd's disk and skipped preflight checks.
+ * It differs from an operator's config in the inventory, the artifact source, the versions that the lab compiles, a limit for etcd's disk and skipped preflight checks.
  */
 export async function writeStackConfig(lab: Lab, shape: Shape, bundle: string, file: string): Promise<void> {
   const old = existsSync(file)
@@ -40,12 +41,16 @@ export async function writeStackConfig(lab: Lab, shape: Shape, bundle: string, f
       },
     })),
   );
+  const versions = {
+    ...labVersions(manifest.toString()),
+    ...(shape.calico !== undefined && { calico: shape.calico }),
+  };
   const cluster = {
     name: "lab",
     profile: profileOf(shape),
     topology: shape.topology,
     ...(shape.kubernetes !== undefined && { kubernetesVersion: shape.kubernetes }),
-    ...(shape.calico !== undefined && { versions: { calico: shape.calico } }),
+    ...(Object.keys(versions).length > 0 && { versions }),
     endpoint: { address: "192.168.10.100", dnsName: "k8s-api.example.com" },
     ssh: { user: "root", privateKey: SSH_KEY },
     // Calico runs with the package's defaults. kube-router's default needs IP-in-IP, which the machine's kernel may lack.

@@ -4,6 +4,7 @@ import { Engine } from "../../../lab/engine";
 import type { EventFollower } from "../../../lab/events";
 import { haCommand } from "../../../lab/hostCommands";
 import { run } from "../../../lab/run";
+import { editConfig } from "../../../lab/stackConfig";
 import { pulumiUp, readState } from "../../../lab/up";
 import { lab, progress } from "./lab";
 
@@ -24,8 +25,12 @@ async function checkOut(format: Format): Promise<string> {
   return root;
 }
 
-/** Runs `pulumi up` of an earlier release on the lab's stack. */
+/**
+ * Runs `pulumi up` of an earlier release on the lab's stack. The config loses its `versions`: those releases refuse some of the keys, and have
+ * pinned what the lab compiles. So the next `up` also shows that the cluster keeps its versions.
+ */
 export async function upWithRelease(format: Format): Promise<EventFollower> {
+  await editConfig(lab, (cluster) => delete cluster["versions"]);
   const { tools } = (await readState(lab))!;
   return pulumiUp(lab, new Engine({ ...lab, root: await checkOut(format) }, tools.pulumi), progress);
 }

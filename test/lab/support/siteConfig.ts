@@ -26,8 +26,10 @@ export async function useConfig(config: Config, more: object = {}): Promise<void
   const network = group(config, "network");
   if (network?.["cni"] === "kube-router") network["encapsulation"] = "None";
   await editConfig((cluster) => {
+    // The lab names the versions that it compiles.
+    const versions = { ...group(config, "versions"), ...group(cluster, "versions") };
     for (const key of Object.keys(cluster))
       if (!OF_THE_LAB.includes(key)) Reflect.deleteProperty(cluster, key);
-    Object.assign(cluster, { ...config, ...cluster }, more);
+    Object.assign(cluster, { ...config, ...cluster, versions }, more);
   });
 }

@@ -18,7 +18,7 @@ const SHAPE: Shape = { ...DEFAULT_SHAPE, without: ["logs", "backup"] };
 
 /** Warnings that the lab itself causes: it has no remote store for backups, and with full processors the probes of pods time out. */
 const LAB_WARNINGS =
-  /^warn (backup .*|alerts firing: NodeHighCPU( \(\d+\))?|events again and again:( Unhealthy of [^,]+,?)+)$/;
+  /^warn (backup .*|advisories .*|alerts firing: NodeHighCPU( \(\d+\))?|events again and again:( Unhealthy of [^,]+,?)+)$/;
 
 /** A field of the pod that is mysql's primary in a new cluster. */
 const ofPrimary = (field: string) =>
