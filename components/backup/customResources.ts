@@ -1,7 +1,7 @@
 import * as kubernetes from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { NOBODY, RESTRICTED } from "../objects/pods";
-import { VELERO_IMAGE, VELERO_VERSION } from "../spec/services";
+import { imageOf, versionOf, type Versioned } from "../spec/addOnVersions";
 import { BACKUP_NAMESPACE, VELERO } from "../spec/wellKnown";
 import { WRITABLE, WRITABLE_VOLUMES } from "./pods";
 
@@ -11,6 +11,7 @@ import { WRITABLE, WRITABLE_VOLUMES } from "./pods";
  */
 export function customResources(
   name: string,
+  backup: Versioned,
   after: pulumi.Resource[],
   opts: pulumi.CustomResourceOptions,
 ): pulumi.Resource {
@@ -18,7 +19,10 @@ export function customResources(
     `${name}-crds`,
     {
       // A Job can't be changed, so each version has a Job of its own.
-      metadata: { name: `velero-crds-${VELERO_VERSION.replaceAll(".", "-")}`, namespace: BACKUP_NAMESPACE },
+      metadata: {
+        name: `velero-crds-${versionOf("velero", backup).replaceAll(".", "-")}`,
+        namespace: BACKUP_NAMESPACE,
+      },
       spec: {
         backoffLimit: 6,
         template: {
@@ -28,7 +32,7 @@ export function customResources(
             containers: [
               {
                 name: "crds",
-                image: VELERO_IMAGE,
+                image: imageOf("velero", backup),
                 imagePullPolicy: "IfNotPresent",
                 command: ["/velero"],
                 // With --apply the definitions of an earlier version are updated.

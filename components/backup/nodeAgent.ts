@@ -4,7 +4,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { daemonSet } from "../objects/daemonSet";
 import { configAnnotation } from "../objects/fingerprint";
 import { onWorkers, RESTRICTED } from "../objects/pods";
-import { VELERO_IMAGE } from "../spec/services";
+import { imageOf, type Versioned } from "../spec/addOnVersions";
 import { BACKUP_NAMESPACE, VELERO } from "../spec/wellKnown";
 import type { PodEgress } from "./egress";
 import { NODE_AGENT as NAME } from "./names";
@@ -22,6 +22,7 @@ const CONFIG = { podResources: COPIER_RESOURCES };
  */
 export function nodeAgent(
   name: string,
+  backup: Versioned,
   controlPlaneWorks: boolean,
   egress: PodEgress,
   after: pulumi.Resource[],
@@ -43,7 +44,7 @@ export function nodeAgent(
         "run-as-non-root": "only root can read the kubelet's directories",
       },
       podAnnotations: configAnnotation(CONFIG),
-      pod: { ...pod(egress), affinity: onWorkers(controlPlaneWorks) },
+      pod: { ...pod(backup, egress), affinity: onWorkers(controlPlaneWorks) },
     },
     { ...opts, dependsOn: [config, ...after] },
   );
@@ -51,7 +52,7 @@ export function nodeAgent(
 
 const { runAsNonRoot: _, ...RESTRICTED_ROOT } = RESTRICTED;
 
-const pod = (egress: PodEgress): types.input.core.v1.PodSpec => ({
+const pod = (backup: Versioned, egress: PodEgress): types.input.core.v1.PodSpec => ({
   serviceAccountName: VELERO,
   // High priority, so that the agent also runs on a full worker.
   priorityClassName: "system-node-critical",
@@ -60,7 +61,7 @@ const pod = (egress: PodEgress): types.input.core.v1.PodSpec => ({
   containers: [
     {
       name: NAME,
-      image: VELERO_IMAGE,
+      image: imageOf("velero", backup),
       imagePullPolicy: "IfNotPresent",
       command: ["/velero"],
       args: ["node-agent", "server", `--node-agent-configmap=${NAME}`],

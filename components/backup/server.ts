@@ -3,7 +3,7 @@ import type { types } from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { NOBODY, RESTRICTED } from "../objects/pods";
 import { policyExceptions } from "../objects/policyExceptions";
-import { VELERO_AWS_IMAGE, VELERO_IMAGE } from "../spec/services";
+import { imageOf, type Versioned } from "../spec/addOnVersions";
 import { BACKUP_NAMESPACE, VELERO as NAME } from "../spec/wellKnown";
 import type { PodEgress } from "./egress";
 import { COPIER_RESOURCES, PROBES, WRITABLE, WRITABLE_VOLUMES } from "./pods";
@@ -16,6 +16,7 @@ const MAINTENANCE = "repo-maintenance";
 /** Installs Velero's server, which makes backups and restores, and deletes expired backups. */
 export function server(
   name: string,
+  backup: Versioned,
   egress: PodEgress,
   after: pulumi.Resource[],
   opts: pulumi.CustomResourceOptions,
@@ -45,7 +46,7 @@ export function server(
         // Stops the old pod before the new one starts.
         strategy: { type: "Recreate" },
         selector: { matchLabels: LABELS },
-        template: { metadata: { labels: LABELS }, spec: pod(egress) },
+        template: { metadata: { labels: LABELS }, spec: pod(backup, egress) },
       },
     },
     { ...opts, dependsOn: [maintenance, ...after] },
@@ -54,13 +55,13 @@ export function server(
 
 const SECURITY = { ...RESTRICTED, runAsUser: NOBODY };
 
-const pod = (egress: PodEgress): types.input.core.v1.PodSpec => ({
+const pod = (backup: Versioned, egress: PodEgress): types.input.core.v1.PodSpec => ({
   serviceAccountName: NAME,
   initContainers: [
     {
       // Copies the plugin for S3 into the folder from which the server loads plugins.
       name: "velero-plugin-for-aws",
-      image: VELERO_AWS_IMAGE,
+      image: imageOf("veleroPluginForAws", backup),
       imagePullPolicy: "IfNotPresent",
       resources: { requests: { cpu: "10m", memory: "16Mi" }, limits: { memory: "128Mi" } },
       securityContext: SECURITY,
@@ -70,7 +71,7 @@ const pod = (egress: PodEgress): types.input.core.v1.PodSpec => ({
   containers: [
     {
       name: NAME,
-      image: VELERO_IMAGE,
+      image: imageOf("velero", backup),
       imagePullPolicy: "IfNotPresent",
       command: ["/velero"],
       args: [

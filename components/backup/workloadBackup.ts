@@ -54,13 +54,13 @@ export class WorkloadBackup extends pulumi.ComponentResource {
     allowOnlyIngress(`${name}-metrics`, metrics, METRICS_INGRESS, inNamespace);
     const account = administrator(name, inNamespace);
     const password = repositoryPassword(name, backup, secrets, inNamespace);
-    const kinds = customResources(name, [...account, ...after], child);
+    const kinds = customResources(name, backup, [...account, ...after], child);
     const credentials = s3Credentials(backup.s3, secrets, "backup.s3");
     const location = storageLocation(name, backup.s3, credentials, [kinds], child);
     const prerequisites = [kinds, password.secret, location];
     const egress = podEgress(name, args.cluster, secrets, inNamespace);
-    const velero = server(name, egress, prerequisites, child);
-    const agent = nodeAgent(name, args.controlPlaneWorks ?? false, egress, prerequisites, child);
+    const velero = server(name, backup, egress, prerequisites, child);
+    const agent = nodeAgent(name, backup, args.controlPlaneWorks ?? false, egress, prerequisites, child);
     this.repositoryPassword = password.value;
     this.ready = [velero, schedule(name, backup, [velero, agent], child)];
     this.registerOutputs();

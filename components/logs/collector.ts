@@ -5,7 +5,6 @@ import { clusterAccount } from "../objects/account";
 import { daemonSet } from "../objects/daemonSet";
 import { configAnnotation } from "../objects/fingerprint";
 import { LIVENESS, READINESS } from "../objects/pods";
-import { COLLECTOR_IMAGE } from "../spec/services";
 import { LOG_COLLECTOR as NAME } from "../spec/wellKnown";
 import { collectorConfig, COLLECTOR_STATE, HOST_ROOT } from "./collectorConfig";
 import { COLLECTOR_HEALTH_PORT, COLLECTOR_METRICS_PORT, type LogStore } from "./names";
@@ -15,6 +14,7 @@ export function collector(
   name: string,
   namespace: string,
   store: LogStore,
+  image: string,
   opts: pulumi.CustomResourceOptions,
 ): void {
   const resource = `${name}-collector`;
@@ -35,7 +35,7 @@ export function collector(
         "run-as-non-root": "these files belong to root and to the journal's group",
       },
       podAnnotations: configAnnotation(config),
-      pod: POD,
+      pod: pod(image),
     },
     { ...opts, dependsOn: [configMap, ...clusterAccount(resource, metadata, RULES, opts)] },
   );
@@ -53,14 +53,14 @@ const RULES: types.input.rbac.v1.PolicyRule[] = [
 
 const HEALTH = { httpGet: { path: "/", port: "health" } };
 
-const POD: types.input.core.v1.PodSpec = {
+const pod = (image: string): types.input.core.v1.PodSpec => ({
   serviceAccountName: NAME,
   priorityClassName: "system-node-critical",
   tolerations: [{ operator: "Exists" }],
   containers: [
     {
       name: NAME,
-      image: COLLECTOR_IMAGE,
+      image,
       imagePullPolicy: "IfNotPresent",
       args: ["--config=/etc/log-collector/config.yaml"],
       env: [
@@ -98,4 +98,4 @@ const POD: types.input.core.v1.PodSpec = {
     { name: "logs", hostPath: { path: "/var/log/pods" } },
     { name: "state", hostPath: { path: COLLECTOR_STATE, type: "DirectoryOrCreate" } },
   ],
-};
+});

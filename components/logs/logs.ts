@@ -3,6 +3,7 @@ import { monitoringNamespace } from "../objects/namespace";
 import { objectOptions } from "../objects/objectOptions";
 import { s3Credentials } from "../objects/s3";
 import type { NamedSecrets } from "../objects/secrets";
+import { imageOf } from "../spec/addOnVersions";
 import type { LogsSpec } from "../spec/types";
 import { MONITORING_NAMESPACE } from "../spec/wellKnown";
 import { collector } from "./collector";
@@ -43,7 +44,7 @@ export class Logs extends pulumi.ComponentResource {
       after: [namespace, ...after],
     };
     const installStore = logs.store === "loki" ? loki : victoriaLogs;
-    collector(name, MONITORING_NAMESPACE, LOG_STORES[logs.store], inNamespace);
+    collector(name, MONITORING_NAMESPACE, LOG_STORES[logs.store], imageOf("logCollector", logs), inNamespace);
     this.ready = [installStore(name, storeArgs, inNamespace)];
     this.registerOutputs();
   }

@@ -2,7 +2,8 @@ import * as kubernetes from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { toYaml } from "../spec/yaml";
 import { PEER_DISCOVERY, service } from "../objects/service";
-import { LOKI_IMAGE, LOKI_REPLICAS_WITH_S3 } from "../spec/services";
+import { imageOf } from "../spec/addOnVersions";
+import { LOKI_REPLICAS_WITH_S3 } from "../spec/services";
 import type { LogsSpec } from "../spec/types";
 import { LOG_STORES } from "./names";
 import { logStore, type StoreArgs } from "./store";
@@ -61,7 +62,7 @@ export function loki(name: string, args: StoreArgs, opts: pulumi.CustomResourceO
       config: config + (caCert ?? ""),
       readyPath: "/ready",
       container: {
-        image: LOKI_IMAGE,
+        image: imageOf("loki", logs),
         args: ["-config.file=/etc/loki/config.yaml", "-target=all"],
         // Go's garbage collector works harder near this size, so that the kernel doesn't kill the process at the limit.
         env: [{ name: "GOMEMLIMIT", value: `${Math.floor(logs.memoryGiB * 1024 * 0.9)}MiB` }],

@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { NOBODY } from "../objects/pods";
 import { SAMPLES_FILL } from "../spec/volumes";
-import { VICTORIA_LOGS_IMAGE } from "../spec/services";
+import { imageOf } from "../spec/addOnVersions";
 import { LOG_STORES } from "./names";
 import { logStore, type StoreArgs } from "./store";
 
@@ -26,7 +26,7 @@ export function victoriaLogs(
       replicas: 1,
       readyPath: "/health",
       container: {
-        image: VICTORIA_LOGS_IMAGE,
+        image: imageOf("victoriaLogs", logs),
         args: [
           `-httpListenAddr=:${store.port}`,
           "-storageDataPath=/data",

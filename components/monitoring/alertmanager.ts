@@ -7,7 +7,7 @@ import { namedSecret, type NamedSecrets } from "../objects/secrets";
 import { disruptionBudget, PEER_DISCOVERY, service } from "../objects/service";
 import { statefulSet } from "../objects/statefulSet";
 import { receiverSecretNames } from "../spec/secretNames";
-import { ALERTMANAGER_IMAGE, ALERTMANAGER_REPLICAS } from "../spec/services";
+import { ALERTMANAGER_REPLICAS } from "../spec/services";
 import type { ReceiversSpec } from "../spec/types";
 import { alertmanagerConfig, RECEIVER_SECRETS } from "./alertmanagerConfig";
 import { ALERTMANAGER as NAME, ALERTMANAGER_PORT } from "./names";
@@ -23,6 +23,7 @@ const PEERS = "alertmanager-peers";
 /** Arguments of {@link alertmanager}. */
 export interface AlertmanagerArgs {
   readonly namespace: string;
+  readonly image: string;
   readonly receivers: ReceiversSpec;
   readonly secrets?: NamedSecrets;
   /** Storage class of the volumes; undefined: the cluster's default class. */
@@ -33,7 +34,7 @@ export interface AlertmanagerArgs {
 /** Installs Alertmanager: three replicas that group, silence and send alerts. */
 export function alertmanager(
   name: string,
-  { namespace, receivers, secrets, volumeClass, after }: AlertmanagerArgs,
+  { namespace, image, receivers, secrets, volumeClass, after }: AlertmanagerArgs,
   opts: pulumi.CustomResourceOptions,
 ): pulumi.Resource {
   const { core } = kubernetes;
@@ -66,7 +67,7 @@ export function alertmanager(
       serviceName: PEERS,
       replicas: ALERTMANAGER_REPLICAS,
       podAnnotations: configAnnotation(config),
-      pod: podSpec(namespace),
+      pod: podSpec(namespace, image),
       // Silences and the log of sent alerts take kilobytes.
       volumeSize: "1Gi",
       volumeClass,
@@ -75,7 +76,7 @@ export function alertmanager(
   );
 }
 
-function podSpec(namespace: string): types.input.core.v1.PodSpec {
+function podSpec(namespace: string, image: string): types.input.core.v1.PodSpec {
   const probe = (path: string) => ({ httpGet: { path, port: "web" } });
   const peers = Array.from(
     { length: ALERTMANAGER_REPLICAS },
@@ -89,7 +90,7 @@ function podSpec(namespace: string): types.input.core.v1.PodSpec {
     containers: [
       {
         name: NAME,
-        image: ALERTMANAGER_IMAGE,
+        image,
         imagePullPolicy: "IfNotPresent",
         args: [
           "--config.file=/etc/alertmanager/config/alertmanager.yml",

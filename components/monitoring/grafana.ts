@@ -8,7 +8,6 @@ import { LIVENESS, READINESS, RESTRICTED } from "../objects/pods";
 import { policyExceptions } from "../objects/policyExceptions";
 import { service } from "../objects/service";
 import type { ScrapeTarget } from "../spec/scrapeTarget";
-import { GRAFANA_IMAGE } from "../spec/services";
 import { dashboardJson, dashboardsFor } from "./dashboards";
 import { GRAFANA as NAME, GRAFANA_PORT, PROMETHEUS, PROMETHEUS_PORT } from "./names";
 
@@ -31,11 +30,13 @@ export function grafana(
   name: string,
   {
     namespace,
+    image,
     scrapeTargets,
     loki,
     after,
   }: {
     namespace: string;
+    image: string;
     scrapeTargets: readonly ScrapeTarget[];
     loki: string | undefined;
     after: readonly pulumi.Resource[];
@@ -80,7 +81,7 @@ export function grafana(
         selector: { matchLabels: LABELS },
         template: {
           metadata: { labels: LABELS, annotations: configAnnotation({ files, dashboards }) },
-          spec: POD,
+          spec: pod(image),
         },
       },
     },
@@ -128,13 +129,13 @@ function provisioningFiles(namespace: string, loki: string | undefined): Record<
 
 const HEALTH = { httpGet: { path: "/api/health", port: "web" } };
 
-const POD: types.input.core.v1.PodSpec = {
+const pod = (image: string): types.input.core.v1.PodSpec => ({
   automountServiceAccountToken: false,
   securityContext: { fsGroup: USER },
   containers: [
     {
       name: NAME,
-      image: GRAFANA_IMAGE,
+      image,
       imagePullPolicy: "IfNotPresent",
       env: [
         { name: "GF_SECURITY_ADMIN_PASSWORD__FILE", value: "/etc/grafana/secret/admin-password" },
@@ -184,4 +185,4 @@ const POD: types.input.core.v1.PodSpec = {
     { name: "data", emptyDir: {} },
     { name: "tmp", emptyDir: {} },
   ],
-};
+});

@@ -4,7 +4,6 @@ import type * as pulumi from "@pulumi/pulumi";
 import { clusterAccount } from "../objects/account";
 import { LIVENESS, NOBODY, READINESS, RESTRICTED } from "../objects/pods";
 import { policyExceptions } from "../objects/policyExceptions";
-import { KUBE_STATE_METRICS_IMAGE } from "../spec/services";
 import { KUBE_STATE_METRICS as NAME, KUBE_STATE_METRICS_PORT } from "./names";
 
 const LABELS = { "app.kubernetes.io/name": NAME };
@@ -21,7 +20,12 @@ const RESOURCES: Record<string, string[]> = {
 /** Installs kube-state-metrics, which exports the state of Kubernetes objects as metrics. One replica is enough, as it stores nothing. */
 export function kubeStateMetrics(
   name: string,
-  { namespace, maxNodes, after }: { namespace: string; maxNodes: number; after: readonly pulumi.Resource[] },
+  {
+    namespace,
+    image,
+    maxNodes,
+    after,
+  }: { namespace: string; image: string; maxNodes: number; after: readonly pulumi.Resource[] },
   opts: pulumi.CustomResourceOptions,
 ): pulumi.Resource {
   const metadata = { name: NAME, namespace, labels: LABELS };
@@ -44,7 +48,7 @@ export function kubeStateMetrics(
       spec: {
         replicas: 1,
         selector: { matchLabels: LABELS },
-        template: { metadata: { labels: LABELS }, spec: podSpec(memoryMiB(maxNodes)) },
+        template: { metadata: { labels: LABELS }, spec: podSpec(image, memoryMiB(maxNodes)) },
       },
     },
     { ...opts, dependsOn: [...account, ...after] },
@@ -61,14 +65,14 @@ function memoryMiB(maxNodes: number): number {
   return 512 + 4 * Math.max(0, maxNodes - 100);
 }
 
-function podSpec(memory: number): types.input.core.v1.PodSpec {
+function podSpec(image: string, memory: number): types.input.core.v1.PodSpec {
   return {
     serviceAccountName: NAME,
     priorityClassName: "system-cluster-critical",
     containers: [
       {
         name: NAME,
-        image: KUBE_STATE_METRICS_IMAGE,
+        image,
         imagePullPolicy: "IfNotPresent",
         args: [
           `--port=${KUBE_STATE_METRICS_PORT}`,

@@ -5,7 +5,7 @@ import { objectOptions } from "../objects/objectOptions";
 import { LIVENESS, NOBODY, preferSeparateHosts, READINESS, RESTRICTED } from "../objects/pods";
 import { disruptionBudget, service } from "../objects/service";
 import { certificateAuthority, issue } from "../pki/certificates";
-import { METRICS_SERVER_IMAGE } from "../spec/services";
+import { imageOf, type AddOnVersions } from "../spec/addOnVersions";
 
 const NAME = "metrics-server";
 const NAMESPACE = "kube-system";
@@ -22,6 +22,8 @@ const CERTIFICATE_FOLDER = "/etc/metrics-server";
 export interface MetricsServerArgs {
   /** Largest number of nodes that it must handle; decides its memory. Default: 100, as upstream. */
   maxNodes?: number;
+  /** `versions` of section `monitoring`; default: the version of a new cluster. */
+  versions?: AddOnVersions;
   /** Resources to wait for: nodes on which it can run. */
   after?: pulumi.Resource[];
 }
@@ -67,7 +69,10 @@ export class MetricsServer extends pulumi.ComponentResource {
           replicas: 2,
           strategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable: 1, maxSurge: 0 } },
           selector: { matchLabels: LABELS },
-          template: { metadata: { labels: LABELS }, spec: podSpec(args.maxNodes ?? 100) },
+          template: {
+            metadata: { labels: LABELS },
+            spec: podSpec(imageOf("metricsServer", args), args.maxNodes ?? 100),
+          },
         },
       },
       { ...child, dependsOn: [certificate, account, ...this.rights(name, child), ...(args.after ?? [])] },
@@ -151,7 +156,7 @@ const USAGE_READER: kubernetes.rbac.v1.ClusterRoleArgs = {
   rules: [{ apiGroups: ["metrics.k8s.io"], resources: ["pods", "nodes"], verbs: ["get", "list", "watch"] }],
 };
 
-function podSpec(maxNodes: number): types.input.core.v1.PodSpec {
+function podSpec(image: string, maxNodes: number): types.input.core.v1.PodSpec {
   const probe = (path: string) => ({ httpGet: { path, port: PORT, scheme: "HTTPS" } });
   return {
     serviceAccountName: NAME,
@@ -160,7 +165,7 @@ function podSpec(maxNodes: number): types.input.core.v1.PodSpec {
     containers: [
       {
         name: NAME,
-        image: METRICS_SERVER_IMAGE,
+        image,
         imagePullPolicy: "IfNotPresent",
         args: [
           `--secure-port=${PORT}`,

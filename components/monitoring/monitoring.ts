@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { monitoringNamespace } from "../objects/namespace";
 import { objectOptions } from "../objects/objectOptions";
 import type { NamedSecrets } from "../objects/secrets";
+import { imageOf, type AddOn } from "../spec/addOnVersions";
 import type { ScrapeTarget } from "../spec/scrapeTarget";
 import type { MonitoringSpec } from "../spec/types";
 import { MONITORING_NAMESPACE } from "../spec/wellKnown";
@@ -49,14 +50,19 @@ export class Monitoring extends pulumi.ComponentResource {
     const inNamespace = { ...child, dependsOn: [this.namespace] };
     const namespace = MONITORING_NAMESPACE;
     const volumeArgs = { namespace, volumeClass, after: [this.namespace, ...after] };
-    nodeExporter(name, namespace, inNamespace);
+    const image = (addOn: AddOn): string => imageOf(addOn, monitoring);
+    nodeExporter(name, namespace, image("nodeExporter"), inNamespace);
     const grafanaParts = monitoring.grafana
-      ? grafana(name, { namespace, scrapeTargets, loki: args.loki, after }, inNamespace)
+      ? grafana(
+          name,
+          { namespace, image: image("grafana"), scrapeTargets, loki: args.loki, after },
+          inNamespace,
+        )
       : undefined;
     this.grafanaPassword = grafanaParts?.password;
     this.ready = [
-      kubeStateMetrics(name, { namespace, maxNodes, after }, inNamespace),
-      alertmanager(name, { ...volumeArgs, receivers, secrets }, inNamespace),
+      kubeStateMetrics(name, { namespace, image: image("kubeStateMetrics"), maxNodes, after }, inNamespace),
+      alertmanager(name, { ...volumeArgs, image: image("alertmanager"), receivers, secrets }, inNamespace),
       prometheus(name, { ...volumeArgs, monitoring, scrapeTargets }, inNamespace),
       ...(grafanaParts ? [grafanaParts.deployment] : []),
     ];

@@ -2,11 +2,15 @@ import type { types } from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { daemonSet } from "../objects/daemonSet";
 import { LIVENESS, NOBODY, READINESS, RESTRICTED } from "../objects/pods";
-import { NODE_EXPORTER_IMAGE } from "../spec/services";
 import { NODE_EXPORTER as NAME, NODE_EXPORTER_PORT, TEXTFILE_FOLDER } from "../spec/wellKnown";
 
 /** Installs node-exporter on every node: metrics of its processors, memory, disks and network. */
-export function nodeExporter(name: string, namespace: string, opts: pulumi.CustomResourceOptions): void {
+export function nodeExporter(
+  name: string,
+  namespace: string,
+  image: string,
+  opts: pulumi.CustomResourceOptions,
+): void {
   daemonSet(
     `${name}-node-exporter`,
     {
@@ -15,7 +19,7 @@ export function nodeExporter(name: string, namespace: string, opts: pulumi.Custo
         "no-host-path": "node-exporter measures the node's file systems, and only reads them",
         "no-host-namespace": "node-exporter reports the node's interfaces and processes",
       },
-      pod: POD,
+      pod: pod(image),
     },
     opts,
   );
@@ -23,7 +27,7 @@ export function nodeExporter(name: string, namespace: string, opts: pulumi.Custo
 
 const PROBE = { httpGet: { path: "/", port: "http" } };
 
-const POD: types.input.core.v1.PodSpec = {
+const pod = (image: string): types.input.core.v1.PodSpec => ({
   automountServiceAccountToken: false,
   priorityClassName: "system-node-critical",
   hostNetwork: true,
@@ -32,7 +36,7 @@ const POD: types.input.core.v1.PodSpec = {
   containers: [
     {
       name: NAME,
-      image: NODE_EXPORTER_IMAGE,
+      image,
       imagePullPolicy: "IfNotPresent",
       args: [
         "--path.rootfs=/host/root",
@@ -56,4 +60,4 @@ const POD: types.input.core.v1.PodSpec = {
     },
   ],
   volumes: [{ name: "root", hostPath: { path: "/" } }],
-};
+});

@@ -10,7 +10,8 @@ import { disruptionBudget, service } from "../objects/service";
 import { statefulSet } from "../objects/statefulSet";
 import { SAMPLES_FILL } from "../spec/volumes";
 import { isScraped, type ScrapeTarget } from "../spec/scrapeTarget";
-import { PROMETHEUS_IMAGE, PROMETHEUS_REPLICAS } from "../spec/services";
+import { imageOf } from "../spec/addOnVersions";
+import { PROMETHEUS_REPLICAS } from "../spec/services";
 import type { MonitoringSpec } from "../spec/types";
 import { LOG_COLLECTOR, VELERO } from "../spec/wellKnown";
 import { PROMETHEUS as NAME, PROMETHEUS_PORT } from "./names";
@@ -112,7 +113,7 @@ function podSpec(monitoring: MonitoringSpec): types.input.core.v1.PodSpec {
     containers: [
       {
         name: NAME,
-        image: PROMETHEUS_IMAGE,
+        image: imageOf("prometheus", monitoring),
         imagePullPolicy: "IfNotPresent",
         args: [
           "--config.file=/etc/prometheus/prometheus.yml",

@@ -1,4 +1,5 @@
 import { acceptedParts, isGroup } from "./acceptedParts";
+import { KEYED_ADD_ONS, pinnedVersion, type AddOnVersions } from "./addOnVersions";
 import { artifactsRules, artifactSource } from "./artifactSource";
 import { asTyped } from "./asTyped";
 import { backupRule, backupSpec } from "./backup";
@@ -17,8 +18,10 @@ import { networkRules, networkSpec } from "./network";
 import { caFingerprints, type OwnCas } from "./ownCas";
 import { uninstallable } from "./ownChecksums";
 import { ConfigError } from "./problems";
+import { DEFAULT_VERSIONS } from "./programVersions";
 import { proxyRule } from "./proxy";
 import { readRecord, type BuiltWith } from "./record/builtWith";
+import { keptAddOns } from "./record/keptAddOns";
 import type { ClusterRecord } from "./record/record";
 import { dockerHubRule, registriesRule } from "./registries";
 import { removedFlagsRule } from "./removedFlags";
@@ -26,6 +29,7 @@ import { applyRules, topologyOf, type Rule } from "./rules";
 import { samplesRules, samplesSpec } from "./samples";
 import { clusterSchema, servicesSchema, type ClusterConfig, type ServicesConfig } from "./schema";
 import { readConfig } from "./schemaErrors";
+import { addOnsIn, type ServiceInputs } from "./services";
 import { storageRules, storageSpec } from "./storage";
 import type { ClusterSpec, Role, ServicesSpec } from "./types";
 import { versionRule, versionsOfPatch } from "./versions";
@@ -108,7 +112,7 @@ export function parseCluster(
 
 /**
  * The checked, complete and frozen services of a config without hosts, for a cluster that another tool built. The config has the cluster's
- * `name`, the `profile` nearest to its size, and the settings of `storage`, `monitoring`, `logs`, `samples` and `backup` that differ from the
+ * `name`, the `profile` nearest to its size, and the settings of `storage`, `monitoring`, `logs`, `samples`, `backup` and the add-ons' `versions` that differ from the
  * defaults. Rules that count hosts are left out. Throws a ConfigError with every problem at once.
  */
 export function parseServices(input: unknown): ServicesSpec {
@@ -150,7 +154,7 @@ function complete(
     profile,
     topology: topologyOf(config),
     architecture,
-    versions: { ...versions, ...record?.versions, ...config.versions },
+    versions: { ...versions, ...record?.versions, ...programsOf(config.versions) },
     ...(config.upgrade && { upgrade: config.upgrade }),
     artifacts: artifactSource(config.artifacts),
     ...(config.proxy && { proxy: config.proxy }),
@@ -163,7 +167,7 @@ function complete(
     controlPlane: controlPlaneSpec(config.controlPlane, profile),
     node: NODE_SETTINGS[profile],
     kubelet: kubeletSpec(config.kubelet, record),
-    ...servicesSpec(config),
+    ...servicesSpec(config, keptAddOns(record, config)),
     caFingerprints: fingerprints,
     ...(ssh.privateKey !== undefined && { sshPrivateKeySecret: ssh.privateKey }),
     ignorePreflightErrors,
@@ -181,14 +185,35 @@ function complete(
   };
 }
 
-/** The services of a config with every default. */
-function servicesSpec({ name, profile, storage, monitoring, logs, samples, backup }: ServicesConfig) {
-  return {
+/** The keys of section `versions` that are not those of add-ons. */
+function programsOf(versions: ClusterConfig["versions"] = {}): Partial<ClusterSpec["versions"]> {
+  return Object.fromEntries(Object.entries(versions).filter(([key]) => key in DEFAULT_VERSIONS));
+}
+
+/** The services of a config with every default. @param kept versions of add-ons that hold where the config names none */
+function servicesSpec(config: ServicesConfig, kept: AddOnVersions = {}): ServiceInputs {
+  const { name, profile, storage, monitoring, logs, samples, backup } = config;
+  const plain = {
     storage: storageSpec(storage),
     monitoring: monitoringSpec(monitoring, profile),
     logs: logsSpec(logs, profile),
-    samples: samplesSpec(samples),
+    samples: samplesSpec(samples, kept),
     ...(backup && { backup: backupSpec(backup, name) }),
+  };
+  // Only of add-ons that are on, as the record has no others, and the next run must come to the same result.
+  const on = addOnsIn(plain);
+  const differing = KEYED_ADD_ONS.flatMap((addOn) => {
+    const version = config.versions?.[addOn] ?? kept[addOn] ?? pinnedVersion(addOn);
+    return addOn in on && version !== pinnedVersion(addOn) ? [[addOn, version] as const] : [];
+  });
+  if (differing.length === 0) return plain;
+  const versions = Object.fromEntries(differing);
+  return {
+    ...plain,
+    storage: { ...plain.storage, versions },
+    monitoring: { ...plain.monitoring, versions },
+    logs: { ...plain.logs, versions },
+    ...(plain.backup && { backup: { ...plain.backup, versions } }),
   };
 }
 

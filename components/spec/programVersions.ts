@@ -1,16 +1,18 @@
 import { z } from "zod";
+import { addOnVersionKeys } from "./addOnVersions";
 import type { ValueError } from "./problems";
 import { about, text } from "./schemaHelpers";
+import { checkThreeNumbers } from "./versionNumbers";
 
 /** Versions of new clusters, the same for every Kubernetes version. A running cluster keeps those of its record. */
 export const DEFAULT_VERSIONS = {
   // kubeadm takes any etcd from 3.5.24 on (constants.go, MinExternalEtcdVersion); the same for both topologies.
   etcd: "3.6.14",
-  containerd: "2.3.4",
+  containerd: "2.3.7",
   runc: "1.4.3",
   cniPlugins: "1.9.1",
   calico: "3.31.7",
-  kubeRouter: "2.1.0",
+  kubeRouter: "2.11.1",
 } as const;
 
 /**
@@ -55,9 +57,12 @@ export const versionsSchema = z
     ),
     kubeRouter: version("kubeRouter", "kube-router"),
   })
+  .extend(addOnVersionKeys)
   .optional()
   .meta(
-    about("Exact versions beside that of Kubernetes. Without a key a running cluster keeps its version."),
+    about(
+      "Exact [versions](operations/versions.md) beside that of Kubernetes. Without a key a running cluster keeps its version.",
+    ),
   );
 
 /** Whether this release can install a version of a program. */
@@ -67,8 +72,8 @@ export function supports(program: OwnProgram, version: string): boolean {
 
 function check(program: OwnProgram, value: string): ValueError | undefined {
   const cure = `write it like "${DEFAULT_VERSIONS[program]}"`;
-  if (!/^\d+\.\d+\.\d+$/.test(value))
-    return { message: "is not a version of three numbers", cure, meant: value.replace(/^v/i, "") };
+  const malformed = checkThreeNumbers(value, DEFAULT_VERSIONS[program]);
+  if (malformed) return malformed;
   return supports(program, value)
     ? undefined
     : { message: `is not a supported version (${choices(program)})`, cure };

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { imageOf, type AddOnVersions } from "./addOnVersions";
 import { enoughWorkers, error, type Rule, type RuleProblem } from "./rules";
 import type { ClusterConfig } from "./schema";
 import { about, text, type DeepReadonly } from "./schemaHelpers";
@@ -7,8 +8,8 @@ import { checkImage } from "./validators/names";
 
 /** Images of the replicated database: MySQL's and MariaDB's long-term branches. */
 export const DATABASE_IMAGES = {
-  mysql: "docker.io/library/mysql:8.4.6",
-  mariadb: "docker.io/library/mariadb:10.11.14",
+  mysql: imageOf("mysql"),
+  mariadb: imageOf("mariadb"),
 } as const;
 
 const mysqlSchema = z.strictObject({
@@ -51,9 +52,8 @@ export const samplesSchema = z
         about("`nginx-ha`: three to ten replicas, scaled by their usage; needs `monitoring.metricsServer`."),
       ),
     nginxImage: text(checkImage)
-      // nginx's stable branch.
-      .default("docker.io/library/nginx:1.28.0")
-      .meta(about("Image of these samples: nginx, with an exact tag.")),
+      .optional()
+      .meta(about("Image of these samples: nginx, with an exact tag.", imageOf("nginx"))),
     mysql: mysqlSchema.prefault({}).meta(about("A replicated database.")),
   })
   .prefault({})
@@ -65,9 +65,16 @@ export type SamplesSpec = DeepReadonly<ReturnType<typeof samplesSpec>>;
 /** The replicated database among the samples. */
 export type MysqlSpec = SamplesSpec["mysql"];
 
-/** The section with every default. */
-export function samplesSpec({ mysql, ...samples }: z.output<typeof samplesSchema>) {
-  return { ...samples, mysql: { ...mysql, image: mysql.image ?? DATABASE_IMAGES[mysql.engine] } };
+/** The section with every default. @param versions those that a running cluster keeps */
+export function samplesSpec(
+  { mysql, nginxImage, ...samples }: z.output<typeof samplesSchema>,
+  versions: AddOnVersions = {},
+) {
+  return {
+    ...samples,
+    nginxImage: nginxImage ?? imageOf("nginx", { versions }),
+    mysql: { ...mysql, image: mysql.image ?? imageOf(mysql.engine, { versions }) },
+  };
 }
 
 /** Rules of section `samples`. */

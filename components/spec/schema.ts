@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { addOnVersionKeys } from "./addOnVersions";
 import { artifactsSchema } from "./artifactSource";
 import { backupSchema } from "./backup";
 import { controlPlaneSchema } from "./controlPlane";
@@ -91,6 +92,7 @@ export const servicesSchema = clusterSchema
     samples: true,
     backup: true,
   })
+  .extend({ versions: z.strictObject(addOnVersionKeys).optional() })
   .meta({ title: "services" });
 
 /** These sections with all defaults that don't depend on the profile. */

@@ -5,8 +5,9 @@
  * `parseCluster` (parse.ts) makes it from the config of a stack, every default filled in.
  */
 
+import type { Versioned } from "./addOnVersions";
 import type { ArtifactSource } from "./artifactSource";
-import type { BackupSpec } from "./backup";
+import type { BackupSpec as BackupSection } from "./backup";
 import type { ControlPlaneSpec, NodeSpec } from "./controlPlane";
 import type { EndpointSpec } from "./endpoint";
 import type { EtcdSpec } from "./etcd";
@@ -14,8 +15,8 @@ import type { HostSpec } from "./hosts/hosts";
 import type { Origins } from "./hosts/origins";
 import type { KubeletSpec } from "./kubelet";
 import type { LoadBalancerSpec } from "./loadBalancer";
-import type { LogsSpec } from "./logs";
-import type { MonitoringSpec } from "./monitoring";
+import type { LogsSpec as LogsSection } from "./logs";
+import type { MonitoringSpec as MonitoringSection } from "./monitoring";
 import type { NetworkSpec } from "./network";
 import type { Problem } from "./problems";
 import type { ProfileName, Topology } from "./profiles";
@@ -23,7 +24,7 @@ import type { ProxySpec } from "./proxy";
 import type { RegistrySpec } from "./registries";
 import type { SamplesSpec } from "./samples";
 import type { ClusterConfig } from "./schema";
-import type { StorageSpec } from "./storage";
+import type { StorageSpec as StorageSection } from "./storage";
 import type { UpgradeSpec } from "./upgrade";
 import type { Versions } from "./versions";
 
@@ -34,23 +35,33 @@ export type { MysqlSpec } from "./samples";
 export type { CephSpec, NfsSpec } from "./storage";
 export type {
   ArtifactSource,
-  BackupSpec,
   ControlPlaneSpec,
   EndpointSpec,
   EtcdSpec,
   HostSpec,
   LoadBalancerSpec,
-  LogsSpec,
-  MonitoringSpec,
   NetworkSpec,
   NodeSpec,
   Problem,
   ProfileName,
   SamplesSpec,
-  StorageSpec,
   Topology,
   Versions,
 };
+
+export type { AddOnVersions } from "./addOnVersions";
+
+/** Section `storage`, with the versions of its add-ons. */
+export type StorageSpec = StorageSection & Versioned;
+
+/** Section `monitoring`, with the versions of its add-ons. */
+export type MonitoringSpec = MonitoringSection & Versioned;
+
+/** Section `logs`, with the versions of its add-ons. */
+export type LogsSpec = LogsSection & Versioned;
+
+/** Section `backup`, with the versions of its add-ons. */
+export type BackupSpec = BackupSection & Versioned;
 
 /** Role of a host. */
 export type Role = HostSpec["role"];

@@ -1,3 +1,12 @@
+import type { ValueError } from "./problems";
+
+/** Validates that a version has three numbers. */
+export function checkThreeNumbers(value: string, example: string): ValueError | undefined {
+  if (/^\d+\.\d+\.\d+$/.test(value)) return undefined;
+  const cure = `write it like "${example}"`;
+  return { message: "is not a version of three numbers", cure, meant: value.replace(/^v/i, "") };
+}
+
 /** "1.36" of "1.36.4". */
 export function minorOf(version: string): string {
   return version.split(".").slice(0, 2).join(".");

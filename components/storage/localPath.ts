@@ -9,7 +9,8 @@ import { privilegedNamespace } from "../objects/namespace";
 import { allowOnlyIngress } from "../objects/networkPolicy";
 import { NOBODY, RESTRICTED } from "../objects/pods";
 import { policyExceptions } from "../objects/policyExceptions";
-import { LOCAL_PATH_HELPER_IMAGE, LOCAL_PATH_IMAGE } from "../spec/services";
+import { imageOf } from "../spec/addOnVersions";
+import type { StorageSpec } from "../spec/types";
 import { LOCAL_PATH_NAMESPACE } from "../spec/wellKnown";
 
 /** Provisioner to which the storage classes refer; upstream's name. */
@@ -22,11 +23,11 @@ const LABELS = { "app.kubernetes.io/name": NAME };
  * Installs the provisioner of volumes on the workers' own disks. A volume, and the pod that uses it, stay on the same worker: use them only
  * for programs that replicate their data themselves, such as databases and Prometheus.
  *
- * @see https://github.com/rancher/local-path-provisioner/tree/v0.0.30#configuration
+ * @see https://github.com/rancher/local-path-provisioner/tree/v0.0.37#configuration
  */
 export function localPath(
   name: string,
-  folder: string,
+  storage: StorageSpec,
   after: pulumi.Resource[],
   { tolerations, ...opts }: pulumi.CustomResourceOptions & { tolerations?: readonly object[] },
 ): pulumi.Resource[] {
@@ -54,7 +55,7 @@ export function localPath(
   );
   const files = new core.v1.ConfigMap(
     resource,
-    { metadata, data: localPathFiles(folder, tolerations) },
+    { metadata, data: localPathFiles(storage, tolerations) },
     inNamespace,
   );
   const deployment = new apps.v1.Deployment(
@@ -72,7 +73,7 @@ export function localPath(
         replicas: 1,
         strategy: { type: "Recreate" },
         selector: { matchLabels: LABELS },
-        template: { metadata: { labels: LABELS }, spec: POD },
+        template: { metadata: { labels: LABELS }, spec: pod(imageOf("localPathProvisioner", storage)) },
       },
     },
     { ...opts, dependsOn: [...account, binding, files, ...after] },
@@ -81,45 +82,56 @@ export function localPath(
 }
 
 /** Files of the provisioner: the folder of the volumes, and the helper pod that makes and removes their subfolders. */
-export function localPathFiles(folder: string, tolerations: readonly object[] = []): Record<string, string> {
+export function localPathFiles(
+  storage: StorageSpec,
+  tolerations: readonly object[] = [],
+): Record<string, string> {
   const script = (file: string) => shellFile(join(__dirname, "scripts", file));
   return {
-    "config.json": `${JSON.stringify({ nodePathMap: [{ node: "DEFAULT_PATH_FOR_NON_LISTED_NODES", paths: [folder] }] })}\n`,
+    "config.json": `${JSON.stringify({ nodePathMap: [{ node: "DEFAULT_PATH_FOR_NON_LISTED_NODES", paths: [storage.localPath.folder] }] })}\n`,
     setup: script("setup.sh"),
     teardown: script("teardown.sh"),
-    "helperPod.yaml": toYaml({
-      ...HELPER_POD,
-      spec: { ...HELPER_POD.spec, tolerations: [...HELPER_POD.spec.tolerations, ...tolerations] },
-    }),
+    "helperPod.yaml": toYaml(helperPod(imageOf("busybox", storage), tolerations)),
   };
 }
 
+/**
+ * The capabilities that containerd gives a container, but for DAC_OVERRIDE and FOWNER, which are needed to remove files of any user. From 0.0.36
+ * on the provisioner does not start with a helper pod that adds capabilities, so these two can't be added after dropping all.
+ */
+const UNNEEDED =
+  "AUDIT_WRITE CHOWN FSETID KILL MKNOD NET_BIND_SERVICE NET_RAW SETFCAP SETGID SETPCAP SETUID SYS_CHROOT".split(
+    " ",
+  );
+
 /** Pod that runs setup.sh or teardown.sh on a volume's node. It tolerates disk pressure, so that volumes on a full disk can be removed. */
-const HELPER_POD = {
+const helperPod = (image: string, tolerations: readonly object[]): object => ({
   apiVersion: "v1",
   kind: "Pod",
   metadata: { name: "helper-pod" },
   spec: {
     priorityClassName: "system-node-critical",
     automountServiceAccountToken: false,
-    tolerations: [{ key: "node.kubernetes.io/disk-pressure", operator: "Exists", effect: "NoSchedule" }],
+    tolerations: [
+      { key: "node.kubernetes.io/disk-pressure", operator: "Exists", effect: "NoSchedule" },
+      ...tolerations,
+    ],
     containers: [
       {
         name: "helper-pod",
-        image: LOCAL_PATH_HELPER_IMAGE,
+        image,
         imagePullPolicy: "IfNotPresent",
         securityContext: {
           allowPrivilegeEscalation: false,
           readOnlyRootFilesystem: true,
-          // Needed to remove files of any user.
-          capabilities: { drop: ["ALL"], add: ["DAC_OVERRIDE", "FOWNER"] },
+          capabilities: { drop: UNNEEDED },
           seccompProfile: { type: "RuntimeDefault" },
         },
         resources: { requests: { cpu: "10m", memory: "16Mi" }, limits: { memory: "64Mi" } },
       },
     ],
   },
-};
+});
 
 /** Rights in the whole cluster, as in upstream's deploy/local-path-storage.yaml. */
 const RULES: types.input.rbac.v1.PolicyRule[] = [
@@ -140,14 +152,14 @@ const HELPER_RULES: types.input.rbac.v1.PolicyRule[] = [
   { apiGroups: [""], resources: ["pods/log"], verbs: ["get"] },
 ];
 
-const POD: types.input.core.v1.PodSpec = {
+const pod = (image: string): types.input.core.v1.PodSpec => ({
   serviceAccountName: NAME,
   // High priority: pods with new volumes can't start before the provisioner has made these.
   priorityClassName: "system-cluster-critical",
   containers: [
     {
       name: NAME,
-      image: LOCAL_PATH_IMAGE,
+      image,
       imagePullPolicy: "IfNotPresent",
       command: ["local-path-provisioner"],
       args: [
@@ -164,4 +176,4 @@ const POD: types.input.core.v1.PodSpec = {
     },
   ],
   volumes: [{ name: "files", configMap: { name: NAME } }],
-};
+});

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { parseCluster } from "../../components/spec/parse";
 import { artifactManifest } from "../../components/spec/artifacts";
-import { VELERO_AWS_IMAGE, VELERO_IMAGE } from "../../components/spec/services";
+import { imageOf } from "../../components/spec/addOnVersions";
 import { CANARY, type RegisteredResource, type Run, type Wire } from "./support/engine";
 import { build, example, exampleRun, written } from "./support/stacks";
 import { inClear, reveal, secretIn, text } from "./support/wire";
@@ -43,8 +43,8 @@ function at(value: Wire | undefined, ...path: string[]): Wire {
 describe("backup of workloads", () => {
   it("is off unless the config has it", async () => {
     assert.deepEqual((await exampleRun("small")).of("ha-kubernetes:index:WorkloadBackup"), []);
-    assert.ok(!artifactManifest(example("small")).images.worker.includes(VELERO_IMAGE));
-    for (const image of [VELERO_IMAGE, VELERO_AWS_IMAGE])
+    assert.ok(!artifactManifest(example("small")).images.worker.includes(imageOf("velero")));
+    for (const image of [imageOf("velero"), imageOf("veleroPluginForAws")])
       assert.ok(artifactManifest(cluster()).images.worker.includes(image));
   });
 

@@ -91,7 +91,7 @@ describe("sample mysql", () => {
   });
 
   it("runs without rights, with the image that the hosts have", () => {
-    const image = "docker.io/library/mariadb:10.11.14";
+    const image = "docker.io/library/mariadb:10.11.19";
     for (const { spec } of [servers, inputs(job)]) {
       for (const container of spec.template.spec.containers) {
         assert.equal(container.image, image);
@@ -106,7 +106,7 @@ describe("sample mysql", () => {
       }
     }
     const cluster = example("small", withMysql({}));
-    assert.ok(artifactManifest(cluster).images.worker.includes("docker.io/library/mysql:8.4.6"));
+    assert.ok(artifactManifest(cluster).images.worker.includes("docker.io/library/mysql:8.4.11"));
     assert.ok(!artifactManifest(cluster).images.worker.some((other) => other.includes("nginx")));
   });
 

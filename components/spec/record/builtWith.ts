@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { recordedSettings, settingsOf } from "../changes";
 import { ConfigError } from "../problems";
+import { addOnsIn } from "../services";
 import type { ClusterSpec } from "../types";
 import { fromFlat, toFlat } from "./flatRecord";
 import { FORMAT, recordSchema, type ClusterRecord } from "./record";
@@ -20,6 +21,7 @@ export function builtWith(cluster: Omit<ClusterSpec, "warnings">, before: BuiltW
     // Twice, for the order of the keys.
     settings: { ...settings, ...recordedSettings(earlier), ...settings },
     versions: { etcd, containerd, runc, cniPlugins, calico, kubeRouter },
+    addOns: addOnsIn(cluster),
     hosts: Object.values(cluster.hosts)
       .flat()
       .map(({ name, address, role, otherRoles, ssh }) => {

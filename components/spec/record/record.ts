@@ -79,12 +79,14 @@ export const recordSchema = z.object({
       kubeRouter: z.string(),
     })
     .optional(),
+  // Versions of the add-ons that are on. Earlier releases skip the key, install their own versions, and write a record without it.
+  addOns: z.record(z.string(), z.string()).optional(),
   hosts: z.array(hostSchema),
   adopted: z.boolean(),
 });
 
 /**
- * A running cluster as the last complete `up` left it: its settings, the versions beside that of Kubernetes, its hosts (the preferred load
+ * A running cluster as the last complete `up` left it: its settings, the versions beside that of Kubernetes, those of its add-ons, its hosts (the preferred load
  * balancer before the other), and whether the stack has adopted its keys. `format` is that of the release that wrote it; absent if unknown.
  */
 export type ClusterRecord = DeepReadonly<z.output<typeof recordSchema> & { format?: number }>;

@@ -103,7 +103,7 @@ describe("artifact manifest", () => {
 
   it("gives each role only its own files", () => {
     const { binaries } = artifactManifest(inputs());
-    const node = ["containerd 2.3.4", "runc 1.4.3", "cni-plugins 1.9.1", "kubeadm 1.36.4", "kubelet 1.36.4"];
+    const node = ["containerd 2.3.7", "runc 1.4.3", "cni-plugins 1.9.1", "kubeadm 1.36.4", "kubelet 1.36.4"];
     deepEqual(
       ROLES.map((role) => [role, ...binaries[role].map((b) => `${b.name} ${b.version}`)]),
       [
@@ -150,7 +150,7 @@ describe("artifact manifest", () => {
 
   it("has one image for kube-router", () => {
     const { images } = artifactManifest(inputs({ network: { cni: "kube-router" } }));
-    deepEqual(images.worker.slice(4), ["docker.io/cloudnativelabs/kube-router:v2.1.0"]);
+    deepEqual(images.worker.slice(4), ["docker.io/cloudnativelabs/kube-router:v2.11.1"]);
   });
 
   it("writes every upstream path and member as the projects name them", () => {
@@ -171,7 +171,7 @@ describe("artifact manifest", () => {
           "etcd-v3.6.14-linux-arm64/etcdutl",
         ],
         [
-          "github.com/containerd/containerd/releases/download/v2.3.4/containerd-2.3.4-linux-arm64.tar.gz",
+          "github.com/containerd/containerd/releases/download/v2.3.7/containerd-2.3.7-linux-arm64.tar.gz",
           "tar.gz",
           "bin/containerd",
           "bin/containerd-shim-runc-v2",

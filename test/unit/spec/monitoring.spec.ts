@@ -236,8 +236,8 @@ describe("services in the config", () => {
 
   it("has an image for each dialect", () => {
     const imageOf = (mysql: object) => parseCluster(goodConfig({ samples: { mysql } })).samples.mysql.image;
-    equal(imageOf({}), "docker.io/library/mysql:8.4.6");
-    equal(imageOf({ engine: "mariadb" }), "docker.io/library/mariadb:10.11.14");
+    equal(imageOf({}), "docker.io/library/mysql:8.4.11");
+    equal(imageOf({ engine: "mariadb" }), "docker.io/library/mariadb:10.11.19");
     equal(
       imageOf({ engine: "mariadb", image: "r.example.com/mariadb:11.4.3" }),
       "r.example.com/mariadb:11.4.3",

@@ -87,11 +87,11 @@ describe("parseCluster", () => {
         webApp: false,
         distributedApp: false,
         nginxHa: false,
-        nginxImage: "docker.io/library/nginx:1.28.0",
+        nginxImage: "docker.io/library/nginx:1.30.6",
         mysql: {
           enabled: false,
           engine: "mysql",
-          image: "docker.io/library/mysql:8.4.6",
+          image: "docker.io/library/mysql:8.4.11",
           primary: "mysql-0",
         },
       },

@@ -78,7 +78,7 @@ describe("parseServices", () => {
       said({ ...LEAST, hosts: [] }),
       "services has 1 problem:\n" +
         "- hosts: a list of 0 is under an unknown key\n" +
-        "  fix: delete it, or use one of name, profile, storage, monitoring, logs, samples, backup",
+        "  fix: delete it, or use one of name, profile, storage, monitoring, logs, samples, backup, versions",
     );
     equal(
       said(undefined),
