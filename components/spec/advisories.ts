@@ -44,7 +44,7 @@ const ENDS_OF_LIFE: Partial<Record<Program, Readonly<Record<string, string>>>> =
   },
   // Two minor versions get fixes, so each ends with the release of the next but one.
   calico: { "3.31": "2026-10-01" },
-  // Only the latest minor version gets fixes (its docs/upgrading.md), so 2.10 ended with the release of 2.11.0.
+  // Only the latest minor version gets fixes, so 2.10 ended with the release of 2.11.0.
   kubeRouter: { "2.10": "2026-08-16" },
   // https://endoflife.date/grafana
   grafana: { "12.4": "2027-05-24" },

@@ -1,5 +1,5 @@
 import { acceptedParts, isGroup } from "./acceptedParts";
-import { KEYED_ADD_ONS, pinnedVersion, type AddOnVersions } from "./addOnVersions";
+import { ADD_ONS, KEYED_ADD_ONS, pinnedVersion, type AddOn, type AddOnVersions } from "./addOnVersions";
 import { artifactsRules, artifactSource } from "./artifactSource";
 import { asTyped } from "./asTyped";
 import { backupRule, backupSpec } from "./backup";
@@ -193,27 +193,31 @@ function programsOf(versions: ClusterConfig["versions"] = {}): Partial<ClusterSp
 /** The services of a config with every default. @param kept versions of add-ons that hold where the config names none */
 function servicesSpec(config: ServicesConfig, kept: AddOnVersions = {}): ServiceInputs {
   const { name, profile, storage, monitoring, logs, samples, backup } = config;
-  const plain = {
+  const pinned = {
     storage: storageSpec(storage),
     monitoring: monitoringSpec(monitoring, profile),
     logs: logsSpec(logs, profile),
-    samples: samplesSpec(samples, kept),
+    samples: samplesSpec(samples),
     ...(backup && { backup: backupSpec(backup, name) }),
   };
   // Only of add-ons that are on, as the record has no others, and the next run must come to the same result.
-  const on = addOnsIn(plain);
-  const differing = KEYED_ADD_ONS.flatMap((addOn) => {
-    const version = config.versions?.[addOn] ?? kept[addOn] ?? pinnedVersion(addOn);
-    return addOn in on && version !== pinnedVersion(addOn) ? [[addOn, version] as const] : [];
-  });
-  if (differing.length === 0) return plain;
-  const versions = Object.fromEntries(differing);
+  const on = addOnsIn(pinned);
+  const wanted: AddOnVersions = { ...kept, ...config.versions };
+  const differing = (addOns: readonly AddOn[]): AddOnVersions =>
+    Object.fromEntries(
+      addOns.flatMap((addOn) => {
+        const version = wanted[addOn] ?? pinnedVersion(addOn);
+        return addOn in on && version !== pinnedVersion(addOn) ? [[addOn, version]] : [];
+      }),
+    );
+  const versions = differing(KEYED_ADD_ONS);
+  const versioned = Object.keys(versions).length > 0 && { versions };
   return {
-    ...plain,
-    storage: { ...plain.storage, versions },
-    monitoring: { ...plain.monitoring, versions },
-    logs: { ...plain.logs, versions },
-    ...(plain.backup && { backup: { ...plain.backup, versions } }),
+    storage: { ...pinned.storage, ...versioned },
+    monitoring: { ...pinned.monitoring, ...versioned },
+    logs: { ...pinned.logs, ...versioned },
+    samples: samplesSpec(samples, differing(ADD_ONS)),
+    ...(pinned.backup && { backup: { ...pinned.backup, ...versioned } }),
   };
 }
 

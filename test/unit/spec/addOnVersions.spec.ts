@@ -57,6 +57,13 @@ describe("the versions of add-ons", () => {
     assert.deepEqual(builtWith(cluster({}, record), record), record);
   });
 
+  it("of samples that are off, or have an image of their own, don't change the second run either", () => {
+    for (const samples of [{}, { webApp: true, nginxImage: "docker.io/library/nginx:1.22.1" }]) {
+      const first = cluster({ samples }, earlier());
+      assert.deepEqual(cluster({ samples }, builtWith(first, earlier())), first);
+    }
+  });
+
   it("leave the VictoriaLogs that Docker Hub lacks, unless the site has a source of its own", () => {
     assertRuns({}, earlier(), "victoria-logs:v1.53.0");
     for (const keys of [
