@@ -60,7 +60,11 @@ export function clusterServices(
   );
   const afterStorage = [...after, ...storage.ready];
   const metricsServer = monitoring.metricsServer
-    ? new MetricsServer(`${name}-metrics-server`, { maxNodes: monitoring.maxNodes, after }, opts)
+    ? new MetricsServer(
+        `${name}-metrics-server`,
+        { maxNodes: monitoring.maxNodes, versions: monitoring.versions, after },
+        opts,
+      )
     : undefined;
   // Made here, as neither monitoring nor logs may take the namespace away from the other when it is switched off.
   const namespace =

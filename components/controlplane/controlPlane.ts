@@ -4,7 +4,8 @@ import * as random from "@pulumi/random";
 import { BACKUP_SCRIPT, backupFiles, backupSecrets, backupVariables } from "../etcd/backup";
 import { backupParameters } from "../etcd/backupTurns";
 import { etcdEndpoints, IDENTITY_SCRIPT, MEMBER_SCRIPTS, STACKED_ETCDCTL_ENV } from "../etcd/config";
-import { firewallFiles, HostGroup, scriptOfRole, shellFile, type RemoteHost } from "../host";
+import { HostGroup, scriptOfRole, shellFile, type RemoteHost } from "../host";
+import { nodeFirewallFiles } from "../host/firewall";
 import { proxySecrets } from "../host/egress";
 import { configuredLabels, taintParameters } from "../node/configuredLabels";
 import { nodeFiles, nodeVariables } from "../node/files";
@@ -140,7 +141,7 @@ function masterScript(name: string, cluster: ClusterSpec, parent: pulumi.Resourc
       files: {
         ...nodeFiles(cluster),
         // kubeadm's etcd serves its metrics on every address.
-        ...(cluster.topology === "stacked" && firewallFiles(cluster, { ports: [ETCD_METRICS_PORT] })),
+        ...nodeFirewallFiles(cluster, cluster.topology === "stacked" ? [ETCD_METRICS_PORT] : []),
         ...(cluster.topology === "stacked" && { "etcdctl.env": STACKED_ETCDCTL_ENV }),
         ...backupFiles(cluster, "master"),
         "kubeadm-init.yaml": initConfig(cluster),

@@ -11,6 +11,7 @@ import { withKeys } from "../pki/clusterKeys";
 import { warnOfBackendsDown } from "../rolling/backends";
 import { RELEASE } from "../release";
 import { previewRollingChange } from "../rolling/preview";
+import { versionsInUse, versionWarnings } from "../spec/advisories";
 import { parseCluster, type ParseOptions } from "../spec/parse";
 import { ConfigError } from "../spec/problems";
 import { asAdopted, builtWith, readRecord, type BuiltWith } from "../spec/record/builtWith";
@@ -123,7 +124,8 @@ async function earlierRun(): Promise<{ builtWith?: BuiltWith; access?: Access }>
 function checked(input: unknown, options: ParseOptions, pending: PendingValues): ClusterSpec {
   try {
     const spec = pending.announced(parseCluster(input, options));
-    for (const { path, value, message, cure } of spec.warnings) {
+    const ofVersions = versionWarnings(versionsInUse(readRecord(builtWith(spec))), new Date());
+    for (const { path, value, message, cure } of [...spec.warnings, ...ofVersions]) {
       void pulumi.log.warn(`${path} (${value}): ${message}. ${cure}`);
     }
     return spec;

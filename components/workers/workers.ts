@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import type * as pulumi from "@pulumi/pulumi";
 import { HostGroup, scriptOfRole } from "../host";
+import { nodeFirewallFiles } from "../host/firewall";
 import { proxySecrets, type GivenSecrets } from "../host/egress";
 import { workerInitConfig, workerJoinConfig, workerTokenConfig } from "../controlplane/kubeadm";
 import { taintParameters } from "../node/configuredLabels";
@@ -55,6 +56,7 @@ export class Workers extends HostGroup {
         },
         files: {
           ...nodeFiles(cluster),
+          ...nodeFirewallFiles(cluster),
           "kubeadm-init.yaml": workerInitConfig(cluster),
           "kubeadm-join.yaml": workerJoinConfig(cluster),
           "kubeadm-token.yaml": workerTokenConfig(cluster),

@@ -1,14 +1,8 @@
 import type { Finding } from "../../components/checks/findings";
 import { versionsInUse, versionWarnings } from "../../components/spec/advisories";
 import { readRecord, type BuiltWith } from "../../components/spec/record/builtWith";
-import { outputsSoFar, type StackSelection } from "../shared/stack";
 
 const CHECK = "advisories";
-
-/** Findings about the versions with which a stack's last complete `up` has left its cluster. */
-export async function checkAdvisories(stack: StackSelection): Promise<Finding[]> {
-  return advisoryFindings((await outputsSoFar(stack)).builtWith, new Date());
-}
 
 /** A warning for each recorded version that has a known advisory or is past its end of life. None without a record. */
 export function advisoryFindings(builtWith: BuiltWith | undefined, today: Date): Finding[] {

@@ -4,6 +4,7 @@ import { standaloneChecks } from "../../components/checks/scripts";
 import { shellQuote } from "../../components/host/quote";
 import { answersBySsh, type Remote } from "../../components/host/remote";
 import { RELEASE } from "../../components/release";
+import { advisoryFindings } from "./advisories";
 import { findCauses, withNames, type Cause } from "./causes";
 import { judgeKubeconfig } from "./certificates";
 import { messageOf } from "../shared/errors";
@@ -11,7 +12,7 @@ import { askHost } from "./hostFacts";
 import { withHosts, type Hosts } from "../shared/hosts";
 import { judgeHosts } from "./judgeHosts";
 import type { Progress } from "../shared/progress";
-import type { StackSelection } from "../shared/stack";
+import type { Outputs, StackSelection } from "../shared/stack";
 
 const EXIT_CODES = { ok: 0, warn: 1, fail: 2 };
 
@@ -34,8 +35,8 @@ Examples:
     )
     .action(async (_, command: Command) => {
       const { json, ...stack } = command.optsWithGlobals<StackSelection & { json?: true }>();
-      const { causes, release } = await withHosts(stack, async (hosts, progress) => ({
-        causes: await check(hosts, progress),
+      const { causes, release } = await withHosts(stack, async (hosts, progress, outputs) => ({
+        causes: await check(hosts, progress, outputs),
         release: hosts.access.release,
       }));
       process.stdout.write(healthReport(causes, release, json));
@@ -52,7 +53,7 @@ export function healthReport(causes: readonly Cause[], release: string | undefin
   return `${causesTable(causes)}\nThe cluster was last changed by ${last}${own}.\n`;
 }
 
-async function check(hosts: Hosts, progress: Progress, kubeconfig: string): Promise<Cause[]> {
+async function check(hosts: Hosts, progress: Progress, { kubeconfig, builtWith }: Outputs): Promise<Cause[]> {
   const { access } = hosts;
   const [facts, cluster] = await progress.stage(`check ${access.hosts.length} hosts and the cluster`, () =>
     Promise.all([hosts.each((remote) => askHost(remote, access.endpoint.address)), checkFromMaster(hosts)]),
@@ -61,7 +62,8 @@ async function check(hosts: Hosts, progress: Progress, kubeconfig: string): Prom
   if (first && facts.every(({ error }) => error !== undefined)) {
     throw new Error(`no host answers, so the cluster's state is unknown; the first: ${first.error}`);
   }
-  return findCauses([...judgeHosts(access, facts), ...judgeKubeconfig(kubeconfig), ...cluster], access.hosts);
+  const ofState = [...judgeKubeconfig(kubeconfig), ...advisoryFindings(builtWith, new Date())];
+  return findCauses([...judgeHosts(access, facts), ...cluster, ...ofState], access.hosts);
 }
 
 /** Runs the checks that `pulumi up` ends with on the first master that answers, in their fast form, which creates no pods. */

@@ -42,7 +42,7 @@ export function addRepair(program: Command): void {
 
 async function run(command: Command, work: Work): Promise<void> {
   const { dryRun = false, ...stack } = command.optsWithGlobals<StackSelection & { dryRun?: true }>();
-  await withHosts(stack, async (hosts, progress, kubeconfig) => {
+  await withHosts(stack, async (hosts, progress, { kubeconfig }) => {
     process.exitCode = 2;
     await work(hosts, progress, dryRun, kubeconfig);
     process.exitCode = 0;

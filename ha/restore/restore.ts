@@ -56,7 +56,7 @@ Examples:
   $ ha restore e2/20261218T041500Z       # the old data that an earlier restore kept on e2`,
     )
     .action(async (wanted: string | undefined, options: Options, command: Command) => {
-      await withHosts(command.optsWithGlobals(), (hosts, progress, kubeconfig) =>
+      await withHosts(command.optsWithGlobals(), (hosts, progress, { kubeconfig }) =>
         run(hosts, clusterCaOf(kubeconfig), wanted, options, progress),
       );
     });

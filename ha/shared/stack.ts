@@ -13,6 +13,8 @@ export interface Outputs {
   readonly access: Access;
   /** Kubeconfig of the cluster's administrator; empty until the API has answered for the first time. */
   readonly kubeconfig: string;
+  /** The record of the cluster; undefined if the program does not export it. */
+  readonly builtWith?: BuiltWith;
 }
 
 /**
@@ -20,13 +22,13 @@ export interface Outputs {
  * have the old ones until an `up` succeeds, which may need a repair by `ha` first.
  */
 export async function readOutputs(stack: StackSelection): Promise<Outputs> {
-  const [{ access, kubeconfig }, config] = await Promise.all([
+  const [outputs, config] = await Promise.all([
     stackOutputs(stack),
     readConfig(stack).catch((): StackConfig => ({})),
   ]);
   const cluster = config["ha-kubernetes:cluster"]?.value;
   const secret = (name: string): string | undefined => config[`ha-kubernetes:${name}`]?.value;
-  return { kubeconfig, access: withConfiguredSsh(access, cluster, secret) };
+  return { ...outputs, access: withConfiguredSsh(outputs.access, cluster, secret) };
 }
 
 async function stackOutputs(stack: StackSelection): Promise<Outputs> {
@@ -36,13 +38,13 @@ async function stackOutputs(stack: StackSelection): Promise<Outputs> {
       "the stack has no output with its hosts: there was no successful pulumi up with this release yet, " +
         "or the program does not export the outputs of clusterFromConfig. Next: pulumi up",
     );
-  return { access: { ...access, release: lastRelease({ access, builtWith }) }, kubeconfig };
+  return { access: { ...access, release: lastRelease({ access, builtWith }) }, kubeconfig, builtWith };
 }
 
 /** A stack's outputs, with decrypted secrets; none before its first `up`. */
 export async function outputsSoFar({
   stack,
-}: StackSelection): Promise<Partial<Outputs & { builtWith: BuiltWith }>> {
+}: StackSelection): Promise<Partial<Outputs>> {
   // All outputs by one command, as Pulumi takes seconds to start.
   const args = ["stack", "output", "--json", "--show-secrets", ...selectionArgs(stack ? { stack } : {})];
   const { code, output, errors } = await pulumi(args);
@@ -52,7 +54,7 @@ export async function outputsSoFar({
       errors,
       "run ha in the directory of Pulumi.yaml, or select the stack by --stack NAME; pulumi stack ls lists all",
     );
-  const outputs = JSON.parse(output) as Partial<Outputs & { builtWith: BuiltWith }>;
+  const outputs = JSON.parse(output) as Partial<Outputs>;
   // Refuses the stack of a later release, whose scripts on the hosts may expect other calls.
   readRecord(outputs.builtWith ?? {});
   return outputs;

@@ -9,6 +9,7 @@ readonly JOIN_TOKEN=$STATE_DIR/join-token
 
 phase_stage() {
   node_stage node_preflight
+  step "firewall packages" host_firewall_packages
 }
 
 phase_apply() {
@@ -17,6 +18,7 @@ phase_apply() {
   worker_kubeconfig "{\"client-certificate\": \"$RUN/joiner.crt\", \"client-key\": \"$RUN/joiner.key\"}" | put_file "$RUN/joiner.conf" 0600
   node_rejoin
   node_taints
+  step "firewall" host_firewall
   if ! node_is_built; then
     # kubeadm refuses a host with the files of a join that was killed.
     [ ! -e "$STATE_DIR/kubeadm-started" ] || step "reset" kubeadm reset --force
