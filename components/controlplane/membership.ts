@@ -25,13 +25,14 @@ export interface Membership {
 const SHELL = [MEMBERS_SCRIPT, DRAIN_SCRIPT, join(__dirname, "scripts/membership.sh")];
 
 /**
- * Reads it on the first control plane node that answers by ssh. Does not throw.
+ * Reads it on the first of the `asked` control plane nodes that answers by ssh. Does not throw.
  *
  * @param key promise of the private ssh key; undefined: the ssh agent of SSH_AUTH_SOCK
  */
 export async function readMembership(
   cluster: ClusterSpec,
   key: Promise<string | undefined>,
+  asked: readonly HostSpec[] = cluster.hosts.masters,
 ): Promise<Membership> {
   const addresses = etcdHosts(cluster).map(({ address }) => address);
   const question = {
@@ -39,7 +40,7 @@ export async function readMembership(
     call: `membership ${shellQuote(addresses.join(","))}`,
     seconds: 15 * (cluster.timeoutFactor ?? 1),
   };
-  const { lines, ...problem } = await askMaster(cluster.hosts.masters, key, question);
+  const { lines, ...problem } = await askMaster(asked, key, question);
   return (lines as Membership[]).reduce((all, part) => ({ ...all, ...part }), problem);
 }
 

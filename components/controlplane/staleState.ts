@@ -5,6 +5,7 @@ import { hasEngine } from "../host/hasEngine";
 import type { PhaseGuard } from "../host/remoteHost";
 import { guardOf, hooksOf, type LockArgs } from "../rolling/lockOfUp";
 import type { ClusterSpec, HostSpec } from "../spec/types";
+import { builtControlPlanes } from "../rolling/askMaster";
 import { readMembership, removedHosts, unknownHosts, type Membership, type NamedHost } from "./membership";
 
 const HELP = "docs/operations/interrupted-up.md#the-state-is-older-than-the-cluster";
@@ -61,7 +62,7 @@ export async function refuseStaleState(
   privateKey?: pulumi.Input<string>,
 ): Promise<void> {
   if (!hasEngine()) return;
-  const membership = await readMembership(cluster, plainKey(privateKey));
+  const membership = await readMembership(cluster, plainKey(privateKey), builtControlPlanes(cluster, before));
   const refusal =
     (await unknownHostsRefusal(cluster, membership, { before, stored: storedHosts })) ??
     removedHostsRefusal(cluster, membership, before);

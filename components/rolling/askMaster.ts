@@ -4,7 +4,7 @@ import { seenIn } from "../host/advisedError";
 import { LESS_GARBAGE_COLLECTION } from "../host/goSettings";
 import { Remote } from "../host/remote";
 import { shellFile } from "../host/script";
-import type { HostSpec } from "../spec/types";
+import type { ClusterSpec, HostSpec } from "../spec/types";
 
 /** Milliseconds until a master has accepted the ssh key. Previews in CI often can't reach any host. */
 const CONNECT_MS = 4_000;
@@ -16,6 +16,14 @@ export interface Question {
   readonly call: string;
   /** Seconds after which the lines so far have to do. */
   readonly seconds: number;
+}
+
+/** The config's control plane nodes that an earlier `up` has built. New ones have nothing to tell, and may be placeholders in a preview. */
+export function builtControlPlanes(
+  { hosts }: Pick<ClusterSpec, "hosts">,
+  before: readonly Pick<HostSpec, "name">[],
+): HostSpec[] {
+  return hosts.masters.filter(({ name }) => before.some((host) => host.name === name));
 }
 
 /** Standard input for `bash` that makes a call with the functions of these shell files. */

@@ -5,7 +5,7 @@ import { hasEngine } from "../host/hasEngine";
 import type { ClusterRecord } from "../spec/record/record";
 import type { ClusterSpec } from "../spec/types";
 import { minorsBetween } from "../spec/versionNumbers";
-import { askMaster } from "./askMaster";
+import { askMaster, builtControlPlanes } from "./askMaster";
 import { DRAIN_FUNCTIONS } from "./facts";
 import { refusal } from "./obstacles";
 
@@ -79,7 +79,11 @@ export async function checkCalicoStep(
   if (network.cni !== "calico" || !hasEngine()) return;
   if (previews && !dropsAdminPolicies(recorded, versions.calico)) return;
   const question = { shell: CALICO_SHELL, call: "calico", seconds: 60 };
-  const { lines, problem = "no answer" } = await askMaster(hosts.masters, plainKey(privateKey), question);
+  const { lines, problem = "no answer" } = await askMaster(
+    builtControlPlanes({ hosts }, record.hosts),
+    plainKey(privateKey),
+    question,
+  );
   const [facts] = lines as CalicoFacts[];
   if (!facts && previews) {
     await pulumi.log.info(

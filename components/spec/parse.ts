@@ -2,6 +2,7 @@ import { acceptedParts, isGroup } from "./acceptedParts";
 import { ADD_ONS, KEYED_ADD_ONS, pinnedVersion, type AddOn, type AddOnVersions } from "./addOnVersions";
 import { artifactsRules, artifactSource } from "./artifactSource";
 import { asTyped } from "./asTyped";
+import type { ChosenVersions } from "./availableVersions";
 import { backupRule, backupSpec } from "./backup";
 import { changesSince } from "./changes";
 import { controlPlaneSpec, NODE_SETTINGS } from "./controlPlane";
@@ -82,12 +83,18 @@ export interface ParseOptions {
    * Default: another name is a problem.
    */
   readonly renames?: boolean;
+  /**
+   * Versions for a cluster without a record, where its config names none.
+   *
+   * Default: the pinned ones.
+   */
+  readonly firstVersions?: ChosenVersions;
 }
 
 /** The checked, complete and frozen cluster of a config; throws a ConfigError with every problem at once. */
 export function parseCluster(
   input: unknown,
-  { builtWith, ownCas, renames = false }: ParseOptions = {},
+  { builtWith, ownCas, renames = false, firstVersions = {} }: ParseOptions = {},
 ): ClusterSpec {
   const record = builtWith && readRecord(builtWith);
   const { config, errors: ofSchema } = readConfig(clusterSchema, withRunningVersion(input, record));
@@ -96,7 +103,13 @@ export function parseCluster(
   const first = renames ? record?.settings.name : undefined;
   const spec =
     ofSchema.length === 0
-      ? complete({ ...config, name: first ?? config.name }, ofCas.fingerprints, record, config.name)
+      ? complete(
+          { ...config, name: first ?? config.name },
+          ofCas.fingerprints,
+          record,
+          config.name,
+          firstVersions,
+        )
       : undefined;
   const ofChanges = spec && record ? changesSince(record, spec) : [];
   const errors = [
@@ -141,6 +154,7 @@ function complete(
   fingerprints: ClusterSpec["caFingerprints"],
   record: ClusterRecord | undefined,
   newName: string,
+  first: ChosenVersions,
 ): Omit<ClusterSpec, "warnings"> | undefined {
   const { name, profile, architecture, endpoint, loadBalancer, ignorePreflightErrors, ssh } = config;
   const versions = versionsOfPatch(config.kubernetesVersion);
@@ -154,7 +168,7 @@ function complete(
     profile,
     topology: topologyOf(config),
     architecture,
-    versions: { ...versions, ...record?.versions, ...programsOf(config.versions) },
+    versions: { ...versions, ...programsOf(first), ...record?.versions, ...programsOf(config.versions) },
     ...(config.upgrade && { upgrade: config.upgrade }),
     artifacts: artifactSource(config.artifacts),
     ...(config.proxy && { proxy: config.proxy }),
@@ -167,7 +181,7 @@ function complete(
     controlPlane: controlPlaneSpec(config.controlPlane, profile),
     node: NODE_SETTINGS[profile],
     kubelet: kubeletSpec(config.kubelet, record),
-    ...servicesSpec(config, keptAddOns(record, config)),
+    ...servicesSpec(config, { ...first, ...keptAddOns(record, config) }),
     caFingerprints: fingerprints,
     ...(ssh.privateKey !== undefined && { sshPrivateKeySecret: ssh.privateKey }),
     ignorePreflightErrors,

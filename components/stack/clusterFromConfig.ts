@@ -12,11 +12,14 @@ import { warnOfBackendsDown } from "../rolling/backends";
 import { RELEASE } from "../release";
 import { previewRollingChange } from "../rolling/preview";
 import { versionsInUse, versionWarnings } from "../spec/advisories";
+import type { ChosenVersions } from "../spec/availableVersions";
 import { parseCluster, type ParseOptions } from "../spec/parse";
 import { ConfigError } from "../spec/problems";
 import { asAdopted, builtWith, readRecord, type BuiltWith } from "../spec/record/builtWith";
 import type { ClusterSpec } from "../spec/types";
+import { firstVersions } from "./firstVersions";
 import { PendingValues } from "./pendingValues";
+import { runningImages } from "./runningImages";
 import { StackConfig } from "./stackConfig";
 
 /** Arguments of {@link clusterFromConfig}. */
@@ -64,9 +67,11 @@ export async function clusterFromConfig(
     etcdCa: config.ownCa("etcdCa"),
   };
   const pending = new PendingValues();
-  const given = (await pending.resolve(written, access)) ?? config.cluster();
-  const input = before ? given : config.withFirstCalico(given, charts.calicoChart);
-  const spec = checked(input, { builtWith: before, ownCas, renames: true }, pending);
+  const input = (await pending.resolve(written, access)) ?? config.cluster();
+  const options = { builtWith: before, ownCas, renames: true };
+  const first = before ? {} : await versionsOfSite(input, parsed(input, options), config, charts);
+  const spec = pending.announced(parsed(input, { ...options, firstVersions: first }));
+  logWarnings(spec);
   const adopted = config.adoptedKeys(readRecord(before ?? {}).adopted);
   const privateKey = config.privateKey(spec);
   if (access) await requireReleasedVip(spec, access.hosts, privateKey);
@@ -74,7 +79,7 @@ export async function clusterFromConfig(
   if (access) await previewHosts(spec, access.hosts, privateKey);
   if (before) await previewRollingChange(spec, readRecord(before), privateKey);
   const warned = access && warnOfUnreachableHosts(spec, access.hosts, privateKey);
-  const backends = access && warnOfBackendsDown(spec, privateKey);
+  const backends = access && warnOfBackendsDown(spec, access.hosts, privateKey);
   const newHosts = new NewHostsCheck(spec, access?.hosts);
   const cluster = new HaCluster(
     spec.name,
@@ -120,16 +125,33 @@ async function earlierRun(): Promise<{ builtWith?: BuiltWith; access?: Access }>
   return { builtWith: record as BuiltWith | undefined, access: access as Access | undefined };
 }
 
-/** Logs the config's warnings, and reports all of its errors at once, without a stack trace. */
-function checked(input: unknown, options: ParseOptions, pending: PendingValues): ClusterSpec {
+/** The versions that suit the site of a stack without a record. @param cluster its config, with the pinned versions */
+async function versionsOfSite(
+  input: unknown,
+  cluster: ClusterSpec,
+  config: StackConfig,
+  { calicoChart }: ClusterFromConfigArgs,
+): Promise<ChosenVersions> {
+  const { versions } = input as { versions?: { calico?: unknown } | null };
+  return firstVersions(cluster, {
+    directory: config.chartsDirectory(),
+    chart: calicoChart,
+    namesCalico: Boolean(versions?.calico),
+    running: config.adoptedKeys(false) && (await runningImages(cluster, config.privateKey(cluster))),
+  });
+}
+
+/** Reports all errors of the config at once, without a stack trace. */
+function parsed(input: unknown, options: ParseOptions): ClusterSpec {
   try {
-    const spec = pending.announced(parseCluster(input, options));
-    const ofVersions = versionWarnings(versionsInUse(readRecord(builtWith(spec))), new Date());
-    for (const { path, value, message, cure } of [...spec.warnings, ...ofVersions]) {
-      void pulumi.log.warn(`${path} (${value}): ${message}. ${cure}`);
-    }
-    return spec;
+    return parseCluster(input, options);
   } catch (error) {
     throw error instanceof ConfigError ? new pulumi.RunError(error.message) : error;
   }
+}
+
+function logWarnings(spec: ClusterSpec): void {
+  const ofVersions = versionWarnings(versionsInUse(readRecord(builtWith(spec))), new Date());
+  for (const { path, value, message, cure } of [...spec.warnings, ...ofVersions])
+    void pulumi.log.warn(`${path} (${value}): ${message}. ${cure}`);
 }

@@ -1,14 +1,12 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import type { ChartFile } from "../charts/chartFile";
 import { chartFor, CHARTS_DIRECTORY, type ChartName } from "../charts/charts";
 import type { HaClusterArgs } from "../clusterArgs";
 import type { ExistingCa } from "../pki/certificates";
 import type { ClusterKeys } from "../pki/clusterKeys";
 import { secretNames } from "../spec/secretNames";
 import type { ClusterSpec } from "../spec/types";
-import { withFirstCalico } from "./firstCalico";
 import { withRespeltNumbers } from "./respeltNumbers";
 
 /** Namespace of the package's keys in a stack's config, whatever the project is called. `ha` reads them there too. */
@@ -30,10 +28,9 @@ export class StackConfig {
       : cluster;
   }
 
-  /** The cluster of a stack that has no record yet, with the version of Calico that suits the site. */
-  withFirstCalico(cluster: unknown, chart: ChartFile | undefined): unknown {
-    const directory = this.config.get("chartsDirectory") ?? CHARTS_DIRECTORY;
-    return withFirstCalico(cluster, { directory, chart, adopted: this.adoptedKeys(false) !== undefined });
+  /** Directory of the charts. */
+  chartsDirectory(): string {
+    return this.config.get("chartsDirectory") ?? CHARTS_DIRECTORY;
   }
 
   /** The charts' files, if the config names another directory than charts/ for them. */

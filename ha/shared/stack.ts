@@ -42,9 +42,7 @@ async function stackOutputs(stack: StackSelection): Promise<Outputs> {
 }
 
 /** A stack's outputs, with decrypted secrets; none before its first `up`. */
-export async function outputsSoFar({
-  stack,
-}: StackSelection): Promise<Partial<Outputs>> {
+export async function outputsSoFar({ stack }: StackSelection): Promise<Partial<Outputs>> {
   // All outputs by one command, as Pulumi takes seconds to start.
   const args = ["stack", "output", "--json", "--show-secrets", ...selectionArgs(stack ? { stack } : {})];
   const { code, output, errors } = await pulumi(args);

@@ -162,7 +162,10 @@ function runChecks(
   put("listed", [cluster.listed]);
   put("usage", cluster.usage === "" ? [] : [cluster.usage]);
   put("deleted", []);
-  put("leftovers", (cluster.leftovers ?? []).map((name) => `old|${name}|2020-01-01T00:00:00Z`));
+  put(
+    "leftovers",
+    (cluster.leftovers ?? []).map((name) => `old|${name}|2020-01-01T00:00:00Z`),
+  );
   put("mute", cluster.mute ?? []);
   for (const kind of [
     "pods",
