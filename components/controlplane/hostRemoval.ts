@@ -12,6 +12,7 @@ import { oldestMaster } from "../spec/hosts/origins";
 import { timeoutVariables } from "../spec/timeoutFactor";
 import type { ClusterSpec } from "../spec/types";
 import { onceEach } from "../spec/hosts/roles";
+import { nodeNames } from "./hostChange";
 import { removalGuard } from "./staleState";
 
 /** Arguments of {@link HostRemoval}. */
@@ -77,7 +78,7 @@ export class HostRemoval extends pulumi.ComponentResource {
       { parent: this },
     );
     const parameters = { ...declared, edit: edit.result };
-    const nodeIsLost = lostHosts.some(({ role }) => role === "master" || role === "worker");
+    const nodeIsLost = nodeNames(lostHosts).length > 0;
     this.lostRemoved = nodeIsLost ? [master.phase("remove_lost", { parameters })] : [];
     this.ready = [master.phase("remove", { parameters: { nodes, ...parameters } }, args.after)];
     this.registerOutputs();

@@ -5,6 +5,7 @@ import { askMaster } from "../rolling/askMaster";
 import { MEMBERS_SCRIPT } from "../rolling/facts";
 import { etcdHosts } from "../spec/hosts/etcdHosts";
 import { allHosts } from "../spec/hosts/roles";
+import { timeoutOf } from "../spec/timeoutFactor";
 import type { ClusterSpec, HostSpec } from "../spec/types";
 
 /** A host by its name, its address, or both. */
@@ -32,13 +33,15 @@ const SHELL = [MEMBERS_SCRIPT, DRAIN_SCRIPT, join(__dirname, "scripts/membership
 export async function readMembership(
   cluster: ClusterSpec,
   key: Promise<string | undefined>,
-  asked: readonly HostSpec[] = cluster.hosts.masters,
+  asked: readonly HostSpec[],
+  connectSeconds?: number,
 ): Promise<Membership> {
   const addresses = etcdHosts(cluster).map(({ address }) => address);
   const question = {
     shell: SHELL,
     call: `membership ${shellQuote(addresses.join(","))}`,
-    seconds: 15 * (cluster.timeoutFactor ?? 1),
+    seconds: timeoutOf(cluster, 15) + (connectSeconds ?? 0),
+    connectSeconds,
   };
   const { lines, ...problem } = await askMaster(asked, key, question);
   return (lines as Membership[]).reduce((all, part) => ({ ...all, ...part }), problem);
@@ -52,9 +55,12 @@ export function unknownHosts(
 ): string[] {
   const hosts = [...allHosts(cluster), ...cluster.lostHosts, ...known];
   const names = new Set(hosts.map(({ name }) => name));
-  // `up` tells members by their addresses.
-  const addresses = new Set(hosts.map(({ address }) => address));
-  const unknownMembers = members.filter(({ address }) => !addresses.has(address));
+  // `up` keeps the members at the config's addresses. At an earlier host's address there may be its replacement, which has another name.
+  const unknownMembers = members.filter(
+    ({ name, address }) =>
+      !etcdHosts(cluster).some((host) => host.address === address) &&
+      !hosts.some((host) => host.address === address && (name === "-" || (host.name ?? name) === name)),
+  );
   return [
     ...new Set([
       ...noted.filter((name) => !names.has(name)),

@@ -4,6 +4,7 @@ import { plainKey } from "../host/connection";
 import { hasEngine } from "../host/hasEngine";
 import type { PhaseGuard } from "../host/remoteHost";
 import { guardOf, hooksOf, type LockArgs } from "../rolling/lockOfUp";
+import { timeoutOf } from "../spec/timeoutFactor";
 import type { ClusterSpec, HostSpec } from "../spec/types";
 import { builtControlPlanes } from "../rolling/askMaster";
 import { readMembership, removedHosts, unknownHosts, type Membership, type NamedHost } from "./membership";
@@ -89,9 +90,9 @@ export function removalGuard(name: string, args: LockArgs): PhaseGuard | undefin
 
 async function wholeMembership(cluster: ClusterSpec, key: Promise<string | undefined>): Promise<Membership> {
   // As long as the phase itself waits for the API and etcd.
-  const end = Date.now() + 30_000 * (cluster.timeoutFactor ?? 1);
+  const end = Date.now() + timeoutOf(cluster, 30) * 1000;
   for (;;) {
-    const membership = await readMembership(cluster, key);
+    const membership = await readMembership(cluster, key, cluster.hosts.masters, timeoutOf(cluster, 20));
     if (membership.members && membership.noted) return membership;
     if (Date.now() > end)
       throw new Error(

@@ -4,7 +4,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { ObjectMetadata } from "./metadata";
 
 /** Lets `up` delete a pod's local volume when its node leaves (controlplane/scripts/volumes.sh): no add-on splits its data among its pods. */
-const REPLACEABLE_VOLUMES = { "ha-kubernetes.io/replaceable-volumes": "true" };
+export const REPLACEABLE_VOLUMES = { "ha-kubernetes.io/replaceable-volumes": "true" };
 
 /** Arguments of {@link statefulSet}. */
 export interface StatefulSetArgs {

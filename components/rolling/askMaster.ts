@@ -6,9 +6,6 @@ import { Remote } from "../host/remote";
 import { shellFile } from "../host/script";
 import type { ClusterSpec, HostSpec } from "../spec/types";
 
-/** Milliseconds until a master has accepted the ssh key. Previews in CI often can't reach any host. */
-const CONNECT_MS = 4_000;
-
 /** Shell text that prints a JSON object a line. */
 export interface Question {
   /** Paths of the shell files with its functions. They are sent along, as the host's own script may be of an earlier release. */
@@ -16,6 +13,8 @@ export interface Question {
   readonly call: string;
   /** Seconds after which the lines so far have to do. */
   readonly seconds: number;
+  /** Seconds until a host has accepted the ssh key; by default 4, as previews in CI often can't reach any host. */
+  readonly connectSeconds?: number | undefined;
 }
 
 /** The config's control plane nodes that an earlier `up` has built. New ones have nothing to tell, and may be placeholders in a preview. */
@@ -39,7 +38,7 @@ export function scriptOf(shell: readonly string[], call: string): string {
 export async function askMaster(
   masters: readonly HostSpec[],
   key: Promise<string | undefined>,
-  { shell, call, seconds }: Question,
+  { shell, call, seconds, connectSeconds = 4 }: Question,
 ): Promise<{ lines: unknown[]; problem?: string }> {
   let text = "";
   const output = new Writable({
@@ -50,7 +49,7 @@ export async function askMaster(
   });
   const remotes: Remote[] = [];
   const read = async (): Promise<void> => {
-    const master = await answeringMaster(masters, await key, remotes);
+    const master = await answeringMaster(masters, await key, connectSeconds, remotes);
     await master.run("bash", { input: scriptOf(shell, call), output });
   };
   let timer: NodeJS.Timeout | undefined;
@@ -82,12 +81,13 @@ export async function askMaster(
 async function answeringMaster(
   masters: readonly HostSpec[],
   key: string | undefined,
+  connectSeconds: number,
   remotes: Remote[],
 ): Promise<Remote> {
   const found = new AbortController();
   const attempts = masters.map(async (host, position) => {
     await sleep(position * 1000, undefined, { signal: found.signal });
-    const remote = new Remote(host, key, CONNECT_MS);
+    const remote = new Remote(host, key, connectSeconds * 1000);
     remotes.push(remote);
     // An interrupted `up` may have wiped a master already.
     await remote.run("test -e /etc/kubernetes/admin.conf");

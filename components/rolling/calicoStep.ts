@@ -78,7 +78,12 @@ export async function checkCalicoStep(
   const previews = pulumi.runtime.isDryRun();
   if (network.cni !== "calico" || !hasEngine()) return;
   if (previews && !dropsAdminPolicies(recorded, versions.calico)) return;
-  const question = { shell: CALICO_SHELL, call: "calico", seconds: 60 };
+  const question = {
+    shell: CALICO_SHELL,
+    call: "calico",
+    seconds: 60,
+    connectSeconds: previews ? undefined : 20,
+  };
   const { lines, problem = "no answer" } = await askMaster(
     builtControlPlanes({ hosts }, record.hosts),
     plainKey(privateKey),

@@ -20,7 +20,7 @@ export async function runningImages(
   privateKey: pulumi.Input<string> | undefined,
 ): Promise<string> {
   if (!hasEngine()) return "";
-  const question = { shell: [DRAIN_SCRIPT], call: CALL, seconds: 60 };
+  const question = { shell: [DRAIN_SCRIPT], call: CALL, seconds: 60, connectSeconds: 20 };
   const { lines } = await askMaster(hosts.masters, plainKey(privateKey), question);
   return (lines as string[]).join(" ");
 }

@@ -53,6 +53,7 @@ phase_remove() {
     # No node is deleted before all are empty, so that after a refusal the operator can take the whole change back.
     for name in "${leaving[@]}"; do
       step "drain $name" empty_node "$name"
+      renew_volumes "$name"
     done
     for name in "${leaving[@]}"; do
       step "$name" delete_node "$name"
@@ -113,8 +114,8 @@ refuse_removed_hosts() {
 }
 
 removal_has_begun() {
-  die "$1 is in the config, but its removal has begun" "an edit of the hosts was taken back after a pulumi up that did not end" \
-    "delete its entry, or add 'lost: true' if the host is dead, and run pulumi up; then you can add the host again"
+  die "$1 is in the config, but its removal has begun" "the state is older than the cluster, or an edit of the hosts was taken back after a pulumi up that did not end" \
+    "get the newest config and state; or delete its entry, or add 'lost: true' if the host is dead, and run pulumi up; then you can add the host again"
 }
 
 # listed NAME LIST: true if the list, whose names are separated by commas, has the name.
@@ -187,8 +188,8 @@ remove_lost_node() {
       not_empty+=("$1")
       return
     fi
-    renew_volumes "$1"
   fi
+  renew_volumes "$1"
   delete_node "$1"
 }
 
@@ -206,7 +207,6 @@ empty_node() {
     # Without the word of the operator that the host is off, a volume of it may be mounted still: Kubernetes frees it after six minutes.
     unreachable+=("$1")
   fi
-  renew_volumes "$1"
 }
 
 # host_answers NAME: true if the node's host answers at the kubelet's port, even by a refusal. A host that has just died counts as Ready for

@@ -27,7 +27,7 @@ def key: "\(.namespace)/\(.name)";
 | . as [{items: $volumes}, {items: $sets}, {items: $claims}, {items: $nodes}]
 | ($lost / ",") as $lost | (($leaving / ",") + $lost) as $going
 | ([$nodes[].metadata.name] - $going) as $staying
-| [$nodes[] | select(any(.status.conditions[]?; .type == "Ready" and .status == "Unknown")).metadata.name] as $dead
+| ($going - [$nodes[] | select(all(.status.conditions[]?; .type != "Ready" or .status != "Unknown")).metadata.name]) as $dead
 | ($claims | map({key: (.metadata | key), value: .metadata}) | from_entries) as $claims
 
 # The nodes that can use a volume, if its affinity names them all. Drivers have label keys of their own, so any key counts that has the name
@@ -45,7 +45,7 @@ def key: "\(.namespace)/\(.name)";
     first(. as $claim | $sets[] | select(.metadata.namespace == $claim.namespace) | . as $set
       | "\(.spec.volumeClaimTemplates[]?.metadata.name)-\(.metadata.name)-" as $prefix
       | $claim.name | select(startswith($prefix)) | ltrimstr($prefix) | select(test("^[0-9]+$"))
-      | {set: ($set.metadata | key), pod: "\($set.metadata.name)-\(.)", ready: ($set.status.readyReplicas // 0),
+      | {set: ($set.metadata | key), pod: "\($set.metadata.name)-\(.)", ready: ($set.status.readyReplicas // 0), wanted: $set.spec.replicas,
          consent: (($set.metadata.annotations[$consent] // ($set.spec.template.metadata.annotations["ha-kubernetes/config"] | values | "true") // "") == "true")})
     // {};
 
@@ -73,6 +73,7 @@ def key: "\(.namespace)/\(.name)";
       + if .used | not then "its volume is retained."
         elif .local | not then "no other node can use its volume."
         elif .set == null then "it belongs to no StatefulSet."
+        elif .wanted == 1 then "its StatefulSet has only one replica."
         elif .consent then "its StatefulSet has no ready pod on another node, so remove its nodes one after the other."
         else "its data may have no copy. If each pod of its StatefulSet has all data: kubectl -n \($namespace) annotate --overwrite statefulset \(.set / "/" | last) \($consent)=true." end
       + " If the data may go: \($delete | join("; "))";

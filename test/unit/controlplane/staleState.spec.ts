@@ -33,6 +33,11 @@ describe("a state that is older than its cluster", () => {
     assert.match(text ?? "", /has w9, m9, 192\.0\.2\.10, .* add the entries/);
   });
 
+  it("is refused for a member that has replaced an earlier host at its address", async () => {
+    const members = [...masters, { ...M9, name: "m10" }];
+    assert.match((await refusal({ members }, [M9], [M9])) ?? "", /has m10, /);
+  });
+
   it("is not mistaken for an edit that removes hosts, also those of an up that failed", async () => {
     const membership = { noted: [...SAME.noted, "m9"], members: [...masters, M9] };
     const command =

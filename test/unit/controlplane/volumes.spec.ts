@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
+import { REPLACEABLE_VOLUMES as CONSENT } from "../../../components/objects/statefulSet";
 import { TestCluster } from "./testCluster";
 
-const CONSENT = { "ha-kubernetes.io/replaceable-volumes": "true" };
 const among = (values: string[], key = "kubernetes.io/hostname") => ({
   matchExpressions: [{ key, operator: "In", values }],
 });
@@ -67,6 +67,7 @@ describe("volumes on the disks of nodes that leave, with a real API server", () 
       kind: "StatefulSet",
       metadata: { name: "db", annotations },
       spec: {
+        replicas: disks.length,
         selector: { matchLabels: labels },
         serviceName: "db",
         template: {
@@ -140,7 +141,7 @@ describe("volumes on the disks of nodes that leave, with a real API server", () 
     cluster.add("m1");
     await cluster.remove("m1,w1");
     db(1, ["w1"], CONSENT);
-    assert.match(await refused("m1"), /default\/data-db-0 on w1/);
+    assert.match(await refused("m1"), /default\/data-db-0 on w1: .* only one replica/);
   });
 
   it("keeps two nodes that have the only two replicas", async () => {
@@ -181,6 +182,14 @@ describe("volumes on the disks of nodes that leave, with a real API server", () 
     db(1, ["m1", "w1"]);
     await removed("m1", "w1");
     assert.deepEqual(kept(), both("data-db-0", "data-db-1"));
+  });
+
+  it("deletes a replaceable claim of a lost host whose Node an operator has deleted", async () => {
+    await nodes([], ["w1"]);
+    db(1, ["m1", "w1"], CONSENT);
+    admin("delete", "node", "w1");
+    await removed("m1", "w1");
+    assert.deepEqual(kept(), both("data-db-0"));
   });
 
   it("deletes only those volumes of a lost node that no other node can use", async () => {

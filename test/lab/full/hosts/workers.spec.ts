@@ -26,7 +26,7 @@ import { secondsToMessage } from "../../support/eventLog";
 const DATABASE = `
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: {name: db}
+metadata: {name: db, annotations: {ha-kubernetes.io/replaceable-volumes: "true"}}
 spec:
   serviceName: db
   selector: {matchLabels: {app: db}}
