@@ -19,7 +19,7 @@ import { guardOf } from "../rolling/lockOfUp";
 import type { ClusterSpec, HostSpec, Role } from "../spec/types";
 import { haproxyConfig, LB_PATHS, STATS_PORT } from "./haproxy";
 import { checksBeforeVip, keepalivedConfig, KEEPALIVED_PATHS, VRRP_RULES, vrrpPriority } from "./keepalived";
-import { HAPROXY_DROP_IN, KEEPALIVED_DROP_IN, RUNTIME_FOLDER } from "./units";
+import { HAPROXY_DROP_IN, INTERFACE_DROP_IN, KEEPALIVED_DROP_IN, RUNTIME_FOLDER } from "./units";
 import { NODE_EXPORTER_PORT } from "../spec/wellKnown";
 import { mainRole, onceEach, sharesApiPort } from "../spec/hosts/roles";
 
@@ -156,6 +156,7 @@ function scriptFor(name: string, cluster: ClusterSpec, host: HostSpec, parent: p
         LB_VRRP: KEEPALIVED_PATHS.config,
         LB_LIVE: KEEPALIVED_PATHS.live,
         LB_NOTIFY: KEEPALIVED_PATHS.notify,
+        LB_INTERFACE: KEEPALIVED_PATHS.findInterface,
       },
       files: {
         "haproxy.cfg": haproxyConfig({
@@ -168,12 +169,14 @@ function scriptFor(name: string, cluster: ClusterSpec, host: HostSpec, parent: p
         "haproxy.conf": HAPROXY_DROP_IN,
         "keepalived.conf": keepalivedConfig({ vip: endpoint.address, loadBalancer }),
         "keepalived.conf.d": KEEPALIVED_DROP_IN,
+        "interface.conf.d": INTERFACE_DROP_IN,
         ...firewallFiles(cluster, {
           ports: secondRole ? [STATS_PORT] : [STATS_PORT, NODE_EXPORTER_PORT],
           rules: VRRP_RULES,
           secondRole,
         }),
         "tmpfiles.conf": RUNTIME_FOLDER,
+        "interface.sh": shellFile(join(scripts, "interface.sh")),
         "live.sh": shellFile(join(scripts, "live.sh")),
         "notify.sh": shellFile(join(scripts, "notify.sh")),
       },

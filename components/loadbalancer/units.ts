@@ -1,4 +1,5 @@
 import { LB_PATHS } from "./haproxy";
+import { KEEPALIVED_PATHS } from "./keepalived";
 
 /**
  * Drop-in of the distribution's haproxy.service.
@@ -29,6 +30,14 @@ StartLimitIntervalSec=0
 ExecStartPre=/bin/touch ${LB_PATHS.started}
 Restart=always
 RestartSec=1
+`;
+
+/**
+ * Drop-in that looks for the network interface before each start of Keepalived. While no interface has the host's address, systemd tries again
+ * every second. A file of its own, as a change of the other one restarts Keepalived, which moves the VIP.
+ */
+export const INTERFACE_DROP_IN = `[Service]
+ExecStartPre=${KEEPALIVED_PATHS.findInterface}
 `;
 
 /**

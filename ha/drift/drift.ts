@@ -11,6 +11,7 @@ import { withHosts, type Hosts } from "../shared/hosts";
 import type { Progress } from "../shared/progress";
 import type { StackSelection } from "../shared/stack";
 import { redact } from "./redact";
+import { renamedInterface } from "./renamedInterface";
 
 /** A file that is not as the package wrote it. */
 export interface Drift {
@@ -78,6 +79,8 @@ export function parseDrift(output: string): Drift[] {
 async function compare(hosts: Hosts): Promise<Report[]> {
   const ofRole = async (remote: Remote, role: Role): Promise<Report> => {
     try {
+      const problem = role === "loadbalancer" ? await renamedInterface(remote) : undefined;
+      if (problem !== undefined) return { remote, role, files: [], problem };
       return { remote, role, files: parseDrift(await runPhaseText(remote, "drift", {}, { role })) };
     } catch (error) {
       const old = messageOf(error).includes("phase_drift");

@@ -50,6 +50,8 @@ may_take() {
   fi
 }
 
+# Keepalived does not follow an interface that is renamed while it runs, but goes on with this check.
+[ -z "${1:-}" ] || "${0%/*}/api-interface" reload 2>/dev/null || true
 read_servers
 # Right after a reload HAProxy has checked no server yet. Without this second of patience a reload could move the VIP.
 tries=5

@@ -8,9 +8,10 @@ readonly LB_STATE=/var/lib/ha-kubernetes/textfile/vrrp.prom
 readonly LB_UNITS=/etc/systemd/system
 readonly LB_HAPROXY_DROP_IN=$LB_UNITS/haproxy.service.d/ha-kubernetes.conf
 readonly LB_VRRP_DROP_IN=$LB_UNITS/keepalived.service.d/ha-kubernetes.conf
+readonly LB_INTERFACE_DROP_IN=$LB_UNITS/keepalived.service.d/ha-kubernetes-interface.conf
 readonly LB_TMPFILES=/etc/tmpfiles.d/$OWN.conf
 
-own_paths+=(/etc/keepalived/{keepalived.conf,api-live,api-notify})
+own_paths+=(/etc/keepalived/{keepalived.conf,api-interface,api-live,api-notify})
 
 # Installs the packages, on all hosts at the same time. On a new cluster it also starts the services: nobody has the VIP yet, so the hosts need
 # not take turns.
@@ -32,6 +33,10 @@ phase_stage() {
     lb_prepare
     step "vip" lb_vip_free
     if [ -n "$vip_owner" ]; then rm -f "$LB_RUN"/{ca.crt,stats-password}; else lb_install; fi
+  elif lb_interface_was_renamed; then
+    # Not in `apply`, which waits for the control plane nodes: they may need the VIP.
+    lb_facts
+    step "keepalived" lb_keepalived
   fi
 }
 
@@ -71,23 +76,27 @@ phase_wipe() {
   fi
   systemctl disable --quiet --now haproxy.service 2>/dev/null || true
   rm -rf "$LB_RUN"
-  rm -f "$LB_CONFIG" "$LB_CA" "$LB_HAPROXY_DROP_IN" "$LB_VRRP_DROP_IN" "$LB_TMPFILES" "$LB_STATE"
+  rm -f "$LB_CONFIG" "$LB_CA" "$LB_HAPROXY_DROP_IN" "$LB_VRRP_DROP_IN" "$LB_INTERFACE_DROP_IN" "$LB_TMPFILES" "$LB_STATE"
   # The main role's wipe may have deleted the directories of $LB_STATE before Keepalived made them again.
   rmdir "${LB_STATE%/*}" "${LB_STATE%/*/*}" "${LB_HAPROXY_DROP_IN%/*}" "${LB_VRRP_DROP_IN%/*}" 2>/dev/null || true
   wipe_common
 }
 
-# lb_facts: sets the parameters of the configs that depend on this host: its interface, its peers. Sets `peers` to their addresses.
+# lb_facts: sets the parameters of the configs that depend on this host, such as its peers. Sets `peers` to their addresses.
 lb_facts() {
-  local interface
-  interface=$(ip -o -4 address show to "${param[address]}" | awk 'NR == 1 { print $2 }')
-  [ -n "$interface" ] || preflight_address
-  param[interface]=${interface%@*}
+  [ -n "$(ip -o -4 address show to "${param[address]}")" ] || preflight_address
   peers=$(lb_peers | sed '/^$/d' | sort -u)
   # Without any peer Keepalived would change from unicast to multicast, for which it restarts (1 s without VIP).
   [ -n "$peers" ] || read_note peers peers || true
   param[vrrp_sources]=$(echo "${param[address]}" "$peers" | xargs | sed 's/ /, /g')
   param[unicast]=$(lb_unicast "$peers")
+}
+
+# lb_interface_was_renamed: true if Keepalived's config is of an earlier release, which wrote a name into it, and the address is not there.
+lb_interface_was_renamed() {
+  local name
+  name=$(sed -n 's/^  interface \([^$]\)/\1/p' "$LB_VRRP" 2>/dev/null) || return 1
+  [ -n "$name" ] && [ -z "$(ip -o -4 address show dev "$name" to "${param[address]}" 2>/dev/null)" ]
 }
 
 # lb_peers: prints the addresses of the other load balancers, and those of former ones that still serve. Pulumi wipes a load balancer that has left
@@ -160,6 +169,11 @@ lb_vip_is_free_or_ours() {
 
 lb_keepalived() {
   embedded notify.sh | put_file "$LB_NOTIFY" 0755
+  filled interface.sh | put_file "$LB_INTERFACE" 0755
+  "$LB_INTERFACE"
+  # Before the config that needs it, in case the host boots in between.
+  embedded interface.conf.d | put_file "$LB_INTERFACE_DROP_IN" 0644
+  [ "$(systemctl show --value -p NeedDaemonReload keepalived.service)" = no ] || systemctl daemon-reload
   filled keepalived.conf | checked_file "$LB_VRRP" 0644 keepalived -t -f
   embedded keepalived.conf.d | put_file "$LB_VRRP_DROP_IN" 0644
   lb_apply keepalived.service "$LB_VRRP_DROP_IN" "$LB_VRRP"

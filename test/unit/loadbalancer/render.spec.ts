@@ -40,7 +40,6 @@ function filled(text: string): string {
   const values: Record<string, string> = {
     address: "127.0.0.1",
     host: "lb-1",
-    interface: INTERFACE ?? "none",
     priority: "100",
     rise: "2",
     stats_hash: "$6$rounds=1000$abcdefgh$hash",
@@ -105,7 +104,9 @@ describe("load balancer, rendered", () => {
     it(`is accepted by Keepalived without a warning, nopreempt ${nopreempt}`, function () {
       need(this, "keepalived");
       if (INTERFACE === undefined) pend(this, "this machine has no network interface but lo");
+      writeFileSync(join(folder, "interface.conf"), `$INTERFACE=${INTERFACE}\n`);
       const text = keepalivedConfig({ vip, loadBalancer: { ...CLUSTER.loadBalancer, nopreempt } })
+        .replaceAll(KEEPALIVED_PATHS.interface, join(folder, "interface.conf"))
         .replaceAll(KEEPALIVED_PATHS.live, "/bin/true")
         .replaceAll(KEEPALIVED_PATHS.notify, "/bin/true")
         .replaceAll(LB_PATHS.stopped, join(folder, "stopped"));

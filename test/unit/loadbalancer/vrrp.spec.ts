@@ -82,4 +82,22 @@ describe("the VIP, with Keepalived on hosts of a network of their own", function
     await staysOn("lb3", 0);
     assert.equal(await Promise.race([ended.then(() => "closed"), sleep(2000, "open")]), "closed");
   });
+
+  it("comes back to a host that starts with another name of its interface", async () => {
+    lb2!.stop();
+    lb3!.stop();
+    lb3!.rename("eth0", "ens3");
+    lb3!.start();
+    await staysOn("lb3", 1);
+  });
+
+  it("comes back to a host whose interface is renamed while Keepalived runs, and still fails over", async () => {
+    lb2!.configure(80, [lb3!]);
+    await sleep(3000);
+    lb3!.rename("ens3", "enp1s0");
+    await staysOn("lb2", 0);
+    await staysOn("lb3", 2);
+    lb3!.stop();
+    await staysOn("lb2", 1);
+  });
 });

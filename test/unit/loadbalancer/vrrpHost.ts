@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { haproxyConfig, LB_PATHS } from "../../../components/loadbalancer/haproxy";
 import { keepalivedConfig, KEEPALIVED_PATHS } from "../../../components/loadbalancer/keepalived";
+import { INTERFACE_DROP_IN } from "../../../components/loadbalancer/units";
 import { serverCertificate, testCa } from "./certificates";
 import { CLUSTER } from "./cluster";
 
@@ -129,6 +130,9 @@ export class VrrpHost {
       echo 1 >${LB_PATHS.servers}`);
     this.write(KEEPALIVED_PATHS.live, script("live.sh"), "0755");
     this.write(KEEPALIVED_PATHS.notify, script("notify.sh"), "0755");
+    this.write(KEEPALIVED_PATHS.findInterface, script("interface.sh").replace("@address@", address), "0755");
+    // No systemd runs here.
+    this.write("/run/ha-kubernetes/systemctl", "#!/bin/sh\nkill -HUP $(cat /run/keepalived.pid)\n", "0755");
     this.write(LB_PATHS.ca, caPem);
     const config = haproxyConfig({ masters: [MASTER!], dnsName, vip: VIP, port: PORT })
       .replaceAll("@address@", address)
@@ -146,7 +150,6 @@ export class VrrpHost {
   configure(priority: number, peers: readonly VrrpHost[]): void {
     const values: Record<string, string> = {
       host: this.name,
-      interface: "eth0",
       priority: String(priority),
       rise: "2",
       unicast: `unicast_src_ip ${this.address}\ncheck_unicast_src\nunicast_peer {\n${peers.map(({ address }) => address).join("\n")}\n}`,
@@ -164,7 +167,8 @@ export class VrrpHost {
   start(): void {
     this.namespace.run(`[ -e /run/keepalived.pid ] || {
       touch ${LB_PATHS.started}
-      HA_KUBERNETES_TEXTFILE=/run/textfile keepalived --dont-fork --log-console >/run/log 2>&1 &
+      ${/^ExecStartPre=(.*)/m.exec(INTERFACE_DROP_IN)?.[1]}
+      PATH=/run/ha-kubernetes:$PATH HA_KUBERNETES_TEXTFILE=/run/textfile keepalived --dont-fork --log-console >/run/log 2>&1 &
     }`);
   }
 
@@ -173,6 +177,11 @@ export class VrrpHost {
     this.namespace.run(
       "kill $(cat /run/keepalived.pid); while [ -e /run/keepalived.pid ]; do sleep 0.1; done",
     );
+  }
+
+  /** Gives the network interface another name. */
+  rename(from: string, to: string): void {
+    this.namespace.run(`ip link set ${from} down; ip link set ${from} name ${to}; ip link set ${to} up`);
   }
 
   hasVip(): boolean {
