@@ -23,6 +23,8 @@ export class Engine {
     return {
       ...process.env,
       PATH: `${this.bin}:${process.env.PATH ?? ""}`,
+      // The lab has its own key, and the plugin `command` fails on the socket of an agent that has ended.
+      SSH_AUTH_SOCK: undefined,
       PULUMI_HOME: join(this.lab.dir, "pulumi"),
       // Without `metadata=skip` each state file has a file with attributes beside it, which is written in place. If the
       // engine is killed at that moment, the attributes stay empty and no engine can load the state any more ("failed to

@@ -27,6 +27,19 @@ export function agentFor(client: Client): OpenSSHAgent | undefined {
   return socket ? new WholeAgent(socket, client) : undefined;
 }
 
+/** Why nothing accepts connections at SSH_AUTH_SOCK; undefined if something does, or without that variable. Pulumi ignores it on Windows. */
+export function agentSocketProblem(): Promise<string | undefined> {
+  const path = process.env["SSH_AUTH_SOCK"];
+  if (!path || process.platform === "win32") return Promise.resolve(undefined);
+  return new Promise((resolve) => {
+    const socket = connect({ path }, () => {
+      socket.destroy();
+      resolve(undefined);
+    });
+    socket.on("error", ({ message }) => resolve(message));
+  });
+}
+
 class WholeAgent extends OpenSSHAgent {
   private readonly unparsed = new WeakSet<object>();
 

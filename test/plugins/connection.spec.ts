@@ -72,7 +72,7 @@ describe("plugins: connections", function () {
     });
   });
 
-  it("use the agent of SSH_AUTH_SOCK where no key is given", async () => {
+  it("use the agent of SSH_AUTH_SOCK where no key is given, and need its socket with a key too", async () => {
     const socket = join(sshd.folder, "agent");
     const agent = spawn("ssh-agent", ["-D", "-a", socket], { stdio: "ignore" });
     const before = process.env["SSH_AUTH_SOCK"];
@@ -81,6 +81,11 @@ describe("plugins: connections", function () {
       const add = `until [ -S "$SSH_AUTH_SOCK" ]; do sleep 0.02; done; ssh-add -q "$0"`;
       execFileSync("bash", ["-c", add, join(sshd.folder, "user")]);
       assert.equal(await say(withoutKey()), "hello");
+      process.env["SSH_AUTH_SOCK"] = `${socket}.gone`;
+      assert.equal(
+        await refused(connection()),
+        `dial unix ${socket}.gone: connect: no such file or directory`,
+      );
       delete process.env["SSH_AUTH_SOCK"];
       assert.match(await refused(withoutKey()), /attempted methods \[none\]/);
     } finally {

@@ -5,6 +5,7 @@ import { Engine } from "../../../lab/engine";
 import type { EventFollower } from "../../../lab/events";
 import { pulumiUp, readState } from "../../../lab/up";
 import { lab, progress } from "./lab";
+import { EngineWithSshAgent, type Agent } from "./sshAgent";
 
 /** A change of one file of the package: this text becomes another. */
 export interface Edit {
@@ -19,7 +20,7 @@ export async function upWithPackage(edits: readonly Edit[]): Promise<EventFollow
 }
 
 /** Pulumi's engine with a changed copy of the package. */
-export async function engineWithPackage(edits: readonly Edit[]): Promise<Engine> {
+export async function engineWithPackage(edits: readonly Edit[], agent?: Agent): Promise<Engine> {
   const root = join(lab.dir, "changed-package");
   await rm(root, { recursive: true, force: true });
   await mkdir(root);
@@ -33,5 +34,8 @@ export async function engineWithPackage(edits: readonly Edit[]): Promise<Engine>
   }
   const state = await readState(lab);
   assert(state);
-  return new Engine({ ...lab, root }, state.tools.pulumi);
+  const changed = { ...lab, root };
+  return agent
+    ? new EngineWithSshAgent(state.tools.pulumi, agent, changed)
+    : new Engine(changed, state.tools.pulumi);
 }

@@ -1,5 +1,6 @@
 import type { Engine } from "../../../lab/engine";
 import { engineWithPackage } from "./changedPackage";
+import type { Agent } from "./sshAgent";
 
 /** Gives each host a resource `vm-NAME`, which stands for its virtual machine, and takes its addresses and host key from that resource. */
 const WITH_MACHINES = `clusterFromConfig({ cluster: (() => {
@@ -13,6 +14,6 @@ const WITH_MACHINES = `clusterFromConfig({ cluster: (() => {
 })() })`;
 
 /** Pulumi's engine with a program that creates the hosts' machines itself. */
-export function engineWithMachines(): Promise<Engine> {
-  return engineWithPackage([{ file: "index.ts", from: "clusterFromConfig()", to: WITH_MACHINES }]);
+export function engineWithMachines(agent?: Agent): Promise<Engine> {
+  return engineWithPackage([{ file: "index.ts", from: "clusterFromConfig()", to: WITH_MACHINES }], agent);
 }

@@ -34,8 +34,9 @@ export class EngineWithSshAgent extends Engine {
   constructor(
     bin: string,
     private readonly agent: Agent,
+    place = lab,
   ) {
-    super(lab, bin);
+    super(place, bin);
   }
 
   override get env(): NodeJS.ProcessEnv {

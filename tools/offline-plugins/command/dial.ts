@@ -4,7 +4,7 @@ import type { Duplex } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parsePrivateKey } from "sshpk";
 import { Client, type ConnectConfig, type ServerHostKeyAlgorithm } from "ssh2";
-import { agentFor } from "../../../components/host/sshAgent";
+import { agentFor, agentSocketProblem } from "../../../components/host/sshAgent";
 import { messageOf } from "../protocol/messageOf";
 import type { Connection, Endpoint } from "./connection";
 
@@ -24,6 +24,7 @@ export interface Dialed {
 export async function dial(connection: Connection, signal: AbortSignal): Promise<Dialed> {
   const { proxy, dialErrorLimit } = connection;
   const login = loginOf(connection);
+  await dialAgent();
   if (!proxy) {
     const client = await withRetry(dialErrorLimit, signal, async () =>
       handshake(connection, login, await tcp(connection)),
@@ -71,6 +72,14 @@ function loginOf({ privateKey }: Endpoint): Pick<ConnectConfig, "privateKey"> {
   return { privateKey: parsePrivateKey(privateKey, "auto").toString("ssh-private") };
 }
 
+/** The official plugin connects to the agent even with a private key, and fails on that before any attempt. */
+async function dialAgent(): Promise<void> {
+  const problem = await agentSocketProblem();
+  if (problem === undefined) return;
+  const reason = REASONS[/\bE[A-Z]+\b/.exec(problem)?.[0] ?? ""] ?? problem;
+  throw new Error(`dial unix ${process.env["SSH_AUTH_SOCK"]}: ${reason}`);
+}
+
 function handshake(
   { user, hostKey }: Endpoint,
   login: ReturnType<typeof loginOf>,
@@ -113,6 +122,7 @@ function handshake(
 const REASONS: Readonly<Record<string, string>> = {
   ECONNREFUSED: "connect: connection refused",
   EHOSTUNREACH: "connect: no route to host",
+  ENOENT: "connect: no such file or directory",
   ENETUNREACH: "connect: network is unreachable",
   ETIMEDOUT: "connect: connection timed out",
 };

@@ -56,7 +56,7 @@ describe("a company's names and logins", () => {
       cluster["controlPlane"] = { extraSans: ["*.corp.example"] };
       for (const host of cluster.hosts) host.name = NAMES[host.name]!;
     });
-    engine = await engineWithMachines();
+    engine = await engineWithMachines(agent);
   });
   after(async () => {
     if (agentBefore === undefined) delete process.env["SSH_AUTH_SOCK"];
