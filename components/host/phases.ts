@@ -2,6 +2,7 @@ import type { Readable, Writable } from "node:stream";
 import { AdvisedError } from "./advisedError";
 import { shellQuote } from "./quote";
 import { RemoteError, type Remote, type RunOptions } from "./remote";
+import { fromKeptCopy, isWhole, scriptFile } from "./scriptFile";
 import type { Role } from "../spec/types";
 
 /** Exit code of a script that has printed the reason of its failure as a sentence for the operator. */
@@ -67,11 +68,20 @@ export function runPhaseText(
   parameters: Readonly<Record<string, string>> = {},
   { role = remote.host.role, ...streams }: PhaseOptions = {},
 ): Promise<string> {
-  const { name, address } = remote.host;
+  const { name, address, ssh } = remote.host;
   const words = Object.entries({ host: name, address, ...parameters }).map(
     ([key, value]) => `${key}=${shellQuote(value)}`,
   );
-  return runCommand(remote, `bash .ha-kubernetes-${role}.sh ${phase} ${words.join(" ")}`, streams);
+  const file = scriptFile(role);
+  const missing =
+    `${name}: ${file} is missing or damaged in the home directory of ${ssh.user}. Likely cause: it was deleted, or pulumi up has copied it for another user. ` +
+    "Next: pulumi up; if that changes nothing, copy the file from another host with the same roles.";
+  const commands = [
+    fromKeptCopy(remote.host, role, true),
+    `${isWhole(role)} || { echo ${shellQuote(missing)} >&2; exit ${REASON_PRINTED}; }`,
+    `exec bash ${file} ${phase} ${words.join(" ")}`,
+  ];
+  return runCommand(remote, commands.join("; "), streams);
 }
 
 /** Runs a command. If it has printed the reason of its failure for the operator, the error's message is only that reason. */

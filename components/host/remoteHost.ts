@@ -2,8 +2,12 @@ import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import type { HostSpec } from "../spec/types";
 import { connectionTo } from "./connection";
+import { joinedHooks } from "./hooks";
+import { requirePrerequisites } from "./prerequisites";
 import { shellQuote } from "./quote";
 import type { RoleScript } from "./roleScript";
+import { fromKeptCopy, hasChecksum, scriptFile } from "./scriptFile";
+import { scriptRepair } from "./scriptRepair";
 
 /** Arguments of {@link RemoteHost}. */
 export interface RemoteHostArgs {
@@ -73,6 +77,7 @@ export class RemoteHost extends pulumi.ComponentResource {
   private readonly guard: PhaseGuard | undefined;
   private readonly connection: ReturnType<typeof connectionTo>;
   private readonly copy: remote.CopyToRemote;
+  private readonly repair: pulumi.ResourceHookBinding | undefined;
 
   constructor(name: string, args: RemoteHostArgs, opts?: pulumi.ComponentResourceOptions) {
     super("ha-kubernetes:index:RemoteHost", name, {}, opts);
@@ -81,6 +86,9 @@ export class RemoteHost extends pulumi.ComponentResource {
     this.script = args.script;
     this.guard = args.guard;
     this.connection = connectionTo(args.host, args.privateKey);
+    // Every phase waits for the copy.
+    const dependsOn = requirePrerequisites().then((): pulumi.Resource[] => []);
+    this.repair = scriptRepair(args.host, args.script, args.privateKey);
     const { user, hostKey } = args.host.ssh;
     this.copy = new remote.CopyToRemote(
       `${name}-script`,
@@ -88,10 +96,10 @@ export class RemoteHost extends pulumi.ComponentResource {
         connection: this.connection,
         source: args.script.asset(),
         remotePath: this.file,
-        // Another user has another home folder, and another host key is another machine. Other changes of the connection copy nothing.
+        // Another user has another home directory, and another host key is another machine. What these miss is left to scriptRepair.
         triggers: [user, hostKey],
       },
-      { parent: this, ...this.options },
+      { parent: this, dependsOn, ...this.options },
     );
     this.registerOutputs();
   }
@@ -117,7 +125,7 @@ export class RemoteHost extends pulumi.ComponentResource {
             ? after.then<pulumi.Input<pulumi.Resource>[]>(dependencies)
             : dependencies(after),
         ...(args.formerName !== undefined && { aliases: [{ name: `${this.hostName}-${args.formerName}` }] }),
-        ...(guard && { hooks: guard.hooks }),
+        hooks: joinedHooks(guard?.hooks, this.repair),
         ...this.options,
       },
     );
@@ -134,7 +142,10 @@ export class RemoteHost extends pulumi.ComponentResource {
     return new remote.Command(
       `${this.hostName}-${args.phase}`,
       this.commandArgs(args),
-      pulumi.mergeOptions({ parent: this, dependsOn: [this.copy], ...this.options }, opts),
+      pulumi.mergeOptions(
+        { parent: this, dependsOn: [this.copy], hooks: joinedHooks(this.repair), ...this.options },
+        opts,
+      ),
     );
   }
 
@@ -155,7 +166,7 @@ export class RemoteHost extends pulumi.ComponentResource {
 
   /** Path of the script on the host, below the ssh user's home. */
   private get file(): string {
-    return `.ha-kubernetes-${this.script.role}.sh`;
+    return scriptFile(this.script.role);
   }
 
   /** Compares the script's checksum first: a script that was cut off would define functions, call none and succeed. */
@@ -165,7 +176,7 @@ export class RemoteHost extends pulumi.ComponentResource {
   ): pulumi.Output<string> {
     this.script.require(phase);
     const all = { host: this.host.name, address: this.host.address, ...parameters };
-    const check = `echo ${this.script.sha256} ${this.file} | sha256sum -c --quiet`;
+    const check = hasChecksum(this.script.role, this.script.sha256);
     return pulumi
       .output(all)
       .apply((values) =>
@@ -179,10 +190,10 @@ export class RemoteHost extends pulumi.ComponentResource {
       );
   }
 
-  /** Does nothing on a host without the script, as that was wiped before. */
+  /** Does nothing on a host without the script and its kept copy, as that was wiped before. */
   private deleteLine(phase: string): string {
     this.script.require(phase);
-    return `[ ! -e ${this.file} ] || bash ${this.file} ${phase} host=${shellQuote(this.host.name)} address=${this.host.address}`;
+    return `${fromKeptCopy(this.host, this.script.role)}; [ ! -e ${this.file} ] || bash ${this.file} ${phase} host=${shellQuote(this.host.name)} address=${this.host.address}`;
   }
 }
 

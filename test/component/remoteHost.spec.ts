@@ -75,7 +75,7 @@ describe("every phase on a host", () => {
     for (const { name, inputs } of deletes) {
       assert.match(
         text(inputs["delete"]),
-        /^\[ ! -e (\.ha-kubernetes-\w+\.sh) \] \|\| bash \1 (wipe|release) host=\S+ address=\S+$/,
+        /; \[ ! -e (\.ha-kubernetes-\w+\.sh) \] \|\| bash \1 (wipe|release) host=\S+ address=\S+$/,
         name,
       );
     }

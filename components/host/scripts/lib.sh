@@ -60,6 +60,7 @@ main() {
   # The scripts of checks and removals keep no notes.
   ! defined host_format || host_format
   note_name "$phase"
+  keep_script
   ! defined drift_begin || drift_begin
   "phase_$phase"
   complete=yes
@@ -105,6 +106,16 @@ note_name() {
     complete=yes
     exit 0
   fi
+}
+
+# keep_script: keeps a copy of this script, for `ha` and for the wipe after the home directory was cleaned: see scriptFile.ts. A full disk must
+# not stop the phase, which may be the one that makes room.
+keep_script() {
+  local copy=$STATE_DIR/${0##*/}
+  [[ ${0##*/} == .ha-kubernetes-*.sh ]] || return 0
+  # Pulumi may be writing the next script into the file just now.
+  cmp -s "$0" "$copy" || { cp "$0" "$copy.part" && [[ $(tail -n 1 "$copy.part") == "main "* ]] && chmod 0644 "$copy.part" && mv -f "$copy.part" "$copy"; } ||
+    rm -f "$copy.part" || true
 }
 
 # become_root PHASE ARGS...: starts the script again as root, with the same standard input.
@@ -217,7 +228,7 @@ put_file() {
   ! defined keep_original || keep_original "$1"
   make_directory "${1%/*}"
   # On a full disk the partial file would take the last space.
-  install -m "$2" /dev/stdin "$new" || {
+  write_new "$new" "$2" || {
     rm -f "$new"
     return 1
   }
@@ -230,6 +241,13 @@ put_file() {
   fi
   ! defined note_written || note_written "$1"
   ! defined keep_copy || keep_copy "$1"
+}
+
+# write_new PATH MODE: writes standard input to a new file, which nobody else can open meanwhile. Not by `install /dev/stdin`, on which the Rust
+# coreutils of Ubuntu fail.
+write_new() {
+  [ ! -e "$1" ] || rm -f "$1"
+  (umask 077 && exec cat >"$1") && chmod "$2" "$1"
 }
 
 # checked_file PATH MODE COMMAND...: like put_file, but first runs COMMAND on the new file, and ends with an error if that fails.
