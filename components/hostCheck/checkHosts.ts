@@ -94,7 +94,9 @@ export function failure({ name, ssh }: HostSpec, error: unknown): string {
   // cloud-init puts a command before root's keys that prints 'Please login as the user ...' and ends with this code.
   if (error.code === 142 && ssh.user === "root")
     return `${name}: the login as root runs no command. Likely cause: a cloud image. Next: set ssh.user to the image's user, such as ubuntu or debian.`;
-  if (!/^sudo: .*(password|tty)|sudoers/m.test(error.stderr)) return seen;
+  // The last two are the words of sudo-rs.
+  if (!/^sudo(-rs)?: .*(password|tty|authentication is required|I'm afraid)|sudoers/m.test(error.stderr))
+    return seen;
   const [without, line] = error.stderr.includes("must have a tty")
     ? ["a terminal", `Defaults:${ssh.user} !requiretty`]
     : ["a password", `${ssh.user} ALL=(ALL) NOPASSWD: ALL`];

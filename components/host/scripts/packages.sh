@@ -10,9 +10,9 @@ known_distribution() {
   # shellcheck disable=SC1091
   id=$(. /etc/os-release && echo "$ID") version=$(. /etc/os-release && echo "${VERSION_ID:-}")
   case "$id $version" in
-  "debian 12" | "debian 13" | "ubuntu 22.04" | "ubuntu 24.04") ;;
+  "debian 12" | "debian 13" | "ubuntu 22.04" | "ubuntu 24.04" | "ubuntu 26.04") ;;
   *) die "the distribution is '$id $version'" "ha-kubernetes does not support it" \
-    "install Debian 12 or 13, or Ubuntu 22.04 or 24.04" ;;
+    "install Debian 12 or 13, or Ubuntu 22.04, 24.04 or 26.04" ;;
   esac
 }
 

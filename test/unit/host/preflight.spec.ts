@@ -29,6 +29,7 @@ describe("preflight.sh", () => {
       ["debian", "13"],
       ["ubuntu", "22.04"],
       ["ubuntu", "24.04"],
+      ["ubuntu", "26.04"],
     ]) {
       it(`accepts ${id} ${version}`, async () => {
         host.write("/etc/os-release", `ID=${id}\nVERSION_ID="${version}"\n`);
@@ -41,7 +42,7 @@ describe("preflight.sh", () => {
       assert.equal(
         await refused("preflight_system"),
         "h1: the distribution is 'alpine 3.20.1'. Likely cause: ha-kubernetes does not support it. " +
-          "Next: install Debian 12 or 13, or Ubuntu 22.04 or 24.04.\n",
+          "Next: install Debian 12 or 13, or Ubuntu 22.04, 24.04 or 26.04.\n",
       );
     });
 

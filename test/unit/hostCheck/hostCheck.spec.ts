@@ -116,4 +116,13 @@ describe("the check of all hosts", () => {
     const tty = new RemoteError(worker.name, 1, "sudo: sorry, you must have a tty to run sudo");
     assert.match(failure(worker, tty), /without a terminal.* !requiretty/);
   });
+
+  it("advises a line for sudoers when sudo-rs refuses", () => {
+    for (const name of ["sudo", "sudo-rs"])
+      for (const said of [
+        "interactive authentication is required",
+        "I'm sorry ops. I'm afraid I can't do that",
+      ])
+        assert.match(failure(worker, new RemoteError(worker.name, 1, `${name}: ${said}`)), /NOPASSWD/);
+  });
 });
