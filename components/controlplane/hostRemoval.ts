@@ -61,7 +61,7 @@ export class HostRemoval extends pulumi.ComponentResource {
     );
     const master = new RemoteHost(
       `${name}-master`,
-      { host, privateKey: args.privateKey, script, guard: removalGuard(name, args) },
+      { host, privateKey: args.privateKey, script, guard: removalGuard(args) },
       { parent: this },
     );
     const names = (list: readonly { name: string }[]) => list.map((node) => node.name).join(",");

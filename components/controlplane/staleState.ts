@@ -2,8 +2,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { plainKey } from "../host/connection";
 import { hasEngine } from "../host/hasEngine";
+import { hooksOf, joinedHooks } from "../host/hooks";
 import type { PhaseGuard } from "../host/remoteHost";
-import { guardOf, hooksOf, type LockArgs } from "../rolling/lockOfUp";
+import { guardOf, type LockArgs } from "../rolling/lockOfUp";
 import { timeoutOf } from "../spec/timeoutFactor";
 import type { ClusterSpec, HostSpec } from "../spec/types";
 import { builtControlPlanes } from "../rolling/askMaster";
@@ -71,10 +72,10 @@ export async function refuseStaleState(
 }
 
 /** Holds the lock for the phases of a removal, and fails unless the state knows every host that phase `remove` would take out. */
-export function removalGuard(name: string, args: LockArgs): PhaseGuard | undefined {
+export function removalGuard(args: LockArgs): PhaseGuard | undefined {
   if (!hasEngine()) return undefined;
   const lock = guardOf(args);
-  const hooks = hooksOf(`${name}-known-hosts`, async ({ name: phase, oldInputs }) => {
+  const hooks = hooksOf(async ({ name: phase, oldInputs }) => {
     // Phase `remove_lost` takes out only hosts that the config names, and must pass while the API is down.
     if (!phase.endsWith("-remove")) return;
     const membership = await wholeMembership(args.cluster, plainKey(args.privateKey));
@@ -83,7 +84,7 @@ export function removalGuard(name: string, args: LockArgs): PhaseGuard | undefin
     if (refusal !== undefined) throw new Error(refusal);
   });
   return {
-    hooks: pulumi.mergeOptions({ hooks: lock?.hooks }, { hooks }).hooks ?? hooks,
+    hooks: joinedHooks(lock?.hooks, hooks) ?? hooks,
     covers: (resource) => lock?.covers(resource),
   };
 }

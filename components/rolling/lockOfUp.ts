@@ -1,7 +1,7 @@
-import { AsyncResource } from "node:async_hooks";
 import * as pulumi from "@pulumi/pulumi";
 import { plainKey } from "../host/connection";
 import { hasEngine } from "../host/hasEngine";
+import { hooksOf } from "../host/hooks";
 import { stateOf } from "../host/outputState";
 import type { PhaseGuard } from "../host/remoteHost";
 import { etcdHosts } from "../spec/hosts/etcdHosts";
@@ -35,11 +35,8 @@ export class LockOfUp implements PhaseGuard {
   private unfinished = 0;
   private work: Promise<unknown> = Promise.resolve();
 
-  private constructor(
-    name: string,
-    private args: LockArgs,
-  ) {
-    this.hooks = hooksOf(name, async () => (await this.take()).require());
+  private constructor(private args: LockArgs) {
+    this.hooks = hooksOf(async () => (await this.take()).require());
   }
 
   /** The lock of this cluster; undefined in a program's tests with mocks. */
@@ -49,7 +46,7 @@ export class LockOfUp implements PhaseGuard {
     const { name, endpoint } = args.cluster;
     const key = [name, endpoint.address, ...etcdHosts(args.cluster).map(({ ssh }) => ssh.hostKey)].join();
     const ofProgram = locks.get(monitor) ?? new Map<string, LockOfUp>();
-    const lock = ofProgram.get(key) ?? new LockOfUp(`ha-kubernetes-lock-${ofProgram.size + 1}`, args);
+    const lock = ofProgram.get(key) ?? new LockOfUp(args);
     if (args.onlyEtcd !== true) lock.args = args;
     locks.set(monitor, ofProgram.set(key, lock));
     return lock;
@@ -116,11 +113,4 @@ export async function hostsOf({ cluster, privateKey, onlyEtcd = false }: LockArg
 /** Makes phases wait for the lock. A new cluster needs none, as `ha` can't know it yet. */
 export function guardOf(args: LockArgs): PhaseGuard | undefined {
   return args.cluster.living ? LockOfUp.of(args) : undefined;
-}
-
-/** Runs a function before each run of a command. */
-export function hooksOf(name: string, run: pulumi.ResourceHookFunction): pulumi.ResourceHookBinding {
-  // An inline program has its engine in an AsyncLocalStorage, which the SDK does not restore for hooks.
-  const hook = new pulumi.ResourceHook(name, AsyncResource.bind(run));
-  return { beforeCreate: [hook], beforeUpdate: [hook] };
 }

@@ -2,6 +2,7 @@ import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import { connectionTo, plainKey } from "../host/connection";
+import { hooksOf } from "../host/hooks";
 import { fingerprint } from "../objects/fingerprint";
 import { oldestMaster } from "../spec/hosts/origins";
 import type { ClusterSpec, HostSpec } from "../spec/types";
@@ -9,7 +10,7 @@ import { EngineReporter } from "./engineReporter";
 import { readFacts } from "./facts";
 import { GATE_SECONDS } from "./gate";
 import type { Lock } from "./lock";
-import { hooksOf, hostsOf, LockOfUp } from "./lockOfUp";
+import { hostsOf, LockOfUp } from "./lockOfUp";
 import { rollOut } from "./steps";
 import { survey } from "./survey";
 
@@ -57,7 +58,6 @@ export class RollingChange extends pulumi.ComponentResource {
   private command(name: string, host: HostSpec, args: RollingChangeArgs): remote.Command {
     const { groups, privateKey, after = [] } = args;
     const edits = pulumi.all(groups.map((group) => this.editOf(name, group)));
-    const hookName = [name, ...groups.map(({ role }) => role)].join("-");
     const lock = LockOfUp.of({ ...args, onlyEtcd: onlyEtcd(groups) });
     const steps = async (call: pulumi.ResourceHookArgs): Promise<void> => {
       const roles = await changedRoles(groups, call);
@@ -74,7 +74,7 @@ export class RollingChange extends pulumi.ComponentResource {
       {
         parent: this,
         dependsOn: [...groups.flatMap(({ applied }) => applied), ...after],
-        ...(lock && { hooks: hooksOf(hookName, steps) }),
+        ...(lock && { hooks: hooksOf(steps) }),
       },
     );
     lock?.covers(command);

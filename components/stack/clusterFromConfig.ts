@@ -5,6 +5,7 @@ import type { HaClusterArgs } from "../clusterArgs";
 import { previewHosts } from "../controlplane/previewHosts";
 import { refuseStaleState } from "../controlplane/staleState";
 import { warnOfUnreachableHosts } from "../controlplane/unreachableHosts";
+import { requirePrerequisites } from "../host/prerequisites";
 import { NewHostsCheck } from "../hostCheck/newHostsCheck";
 import { requireReleasedVip } from "../loadbalancer/releasedVip";
 import { withKeys } from "../pki/clusterKeys";
@@ -59,6 +60,7 @@ export async function clusterFromConfig(
   { cluster: written, ...charts }: ClusterFromConfigArgs = {},
   opts?: pulumi.ComponentResourceOptions,
 ): Promise<StackCluster> {
+  await requirePrerequisites();
   const config = new StackConfig();
   const { builtWith: before, access } = await earlierRun();
   const ownCas = {

@@ -10,6 +10,12 @@ import { lastingInputs, runProgram, shortUrn, STATE_EXAMPLES, type State } from 
 /** The checks of format 1 were a resource of the first control plane node. Its deletion runs nothing. */
 const FORGOTTEN = /\$command:remote:Command::[\w-]+-master-master-1-check$/;
 
+/** The inputs with only the last command of `delete`, which runs the phase. Those before it bring back a missing script. */
+function ownDeletion(inputs: State["resources"][string]): State["resources"][string] {
+  const line = inputs["delete"];
+  return typeof line === "string" ? { ...inputs, delete: line.replace(/.*; /, "") } : inputs;
+}
+
 /** Fails unless each stored resource goes on, under its name or by an alias, with the inputs that must not change. */
 function assertCarriedOn({ resources }: State, run: Run): void {
   const now = new Map(
@@ -22,7 +28,7 @@ function assertCarriedOn({ resources }: State, run: Run): void {
   for (const [urn, inputs] of Object.entries(resources)) {
     const heir = now.get(urn);
     if (!heir && FORGOTTEN.test(urn)) assert.deepEqual(inputs, {}, urn);
-    else assert.deepEqual(heir && lastingInputs(heir), inputs, urn);
+    else assert.deepEqual(heir && ownDeletion(lastingInputs(heir)), ownDeletion(inputs), urn);
   }
 }
 

@@ -7,14 +7,15 @@ readonly DATA_DIRECTORIES=(/var/lib/kubelet /var/lib/containerd /run/containerd)
 
 # note_data_links: notes where the links lead, after the preflight has found those directories empty.
 note_data_links() {
-  { realpath -qe "${DATA_DIRECTORIES[@]}" || true; } | put_file "$STATE_DIR/data-directories" 0644
+  { realpath -e "${DATA_DIRECTORIES[@]}" 2>/dev/null || true; } | put_file "$STATE_DIR/data-directories" 0644
 }
 
 # data_directories: prints their real paths, which are those in the list of mounts. A link that was not noted may lead to the operator's files.
 data_directories() {
   local directory real
   for directory in "${DATA_DIRECTORIES[@]}"; do
-    real=$(realpath -qe "$directory") || continue
+    # Not -q, with which the Rust coreutils succeed for a missing path: the wipe would unmount everything below "".
+    real=$(realpath -e "$directory" 2>/dev/null) || continue
     if [ ! -L "$directory" ] || grep -qsxF "$real" "$STATE_DIR/data-directories"; then printf '%s\n' "$real"; fi
   done
 }

@@ -19,7 +19,9 @@ kubeadm_wanted() {
     # /var may be mounted with noexec.
     kubeadm=/usr/local/bin/.ha-kubernetes-next/kubeadm
     at_end+=(kubeadm_next_off)
-    install -D "$(download "$artifact_path" "$artifact_sum")" "$kubeadm"
+    # Not `install -D`: that of Ubuntu's Rust coreutils replaces a link among the directories.
+    make_directory "${kubeadm%/*}"
+    install "$(download "$artifact_path" "$artifact_sum")" "$kubeadm"
   fi
   wanted_config | kubeadm_render "$kubeadm" "$WANTED"
 }

@@ -55,7 +55,7 @@ lease_write() {
     node_kubectl "$verb" --validate=false -o 'jsonpath={.metadata.resourceVersion}' -f - <<LEASE
 {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease",
  "metadata": {"name": "$1", "namespace": "ha-kubernetes"$condition},
- "spec": {"holderIdentity": "$3", "leaseDurationSeconds": $lease_seconds, "renewTime": "$(date -u +%FT%T.%6NZ)"}}
+ "spec": {"holderIdentity": "$3", "leaseDurationSeconds": $lease_seconds, "renewTime": "$(date -u +%FT%T.000000Z)"}}
 LEASE
   ) || return 1
   lease=$1 lease_version=$version
