@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Previews every committed stack without a connection to its hosts, and writes the results into a Markdown file.
+# Previews every committed stack, also if its hosts are not reachable, and writes the results into a Markdown file.
 # usage: preview.sh FILE
 #   PULUMI_BACKEND_URL: backend with the state of the stacks, which needs PULUMI_CONFIG_PASSPHRASE too. Stacks that it lacks are compared with an
 #   empty state; without a backend all are.

@@ -1,4 +1,4 @@
-# What a pull request would change: tests, and `pulumi preview` of every committed stack. No host is reached.
+# What a pull request would change: tests, and `pulumi preview` of every committed stack. No host is changed, and none need be reachable.
 #
 # With the secrets PULUMI_BACKEND_URL and PULUMI_CONFIG_PASSPHRASE of a protected environment, and the keys of that backend such as AWS_ACCESS_KEY_ID,
 # the stacks of the backend are compared with the state that their last `pulumi up` recorded. Pull requests from forks get no secrets: all stacks are

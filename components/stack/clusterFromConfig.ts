@@ -64,9 +64,9 @@ export async function clusterFromConfig(
   const config = new StackConfig();
   const { builtWith: before, access } = await earlierRun();
   const ownCas = {
-    clusterCa: config.ownCa("clusterCa"),
-    frontProxyCa: config.ownCa("frontProxyCa"),
-    etcdCa: config.ownCa("etcdCa"),
+    clusterCa: config.ownCa("clusterCa", !before),
+    frontProxyCa: config.ownCa("frontProxyCa", !before),
+    etcdCa: config.ownCa("etcdCa", !before),
   };
   const pending = new PendingValues();
   const input = (await pending.resolve(written, access)) ?? config.cluster();

@@ -47,9 +47,13 @@ export class StackConfig {
     };
   }
 
-  /** The operator's own CA, if the config has one. */
-  ownCa(name: string): (ExistingCa & { certPem: string }) | undefined {
+  /** The operator's own CA, if the config has one. @param isNew whether the cluster is yet to be built, and so gets its CAs for good */
+  ownCa(name: string, isNew: boolean): (ExistingCa & { certPem: string }) | undefined {
     const keyPem = this.config.getSecret(`${name}Key`);
+    if (isNew && keyPem === undefined && this.config.get(`${name}Cert`) !== undefined)
+      missing(
+        `the config has ${name}Cert, but not its key, so the cluster would get a generated CA. Next: ${setSecret(`${name}Key`)} < KEYFILE`,
+      );
     return keyPem && { certPem: this.config.require(`${name}Cert`), keyPem };
   }
 

@@ -153,6 +153,12 @@ describe("program of a stack", () => {
       await program("small", undefined, own, { builtWith: before });
     });
 
+    it("builds no cluster with a certificate whose key is missing, as it would get a generated CA for good", async () => {
+      const certificate = { etcdCaCert: own["etcdCaCert"]! };
+      await assert.rejects(program("small", undefined, certificate), /config set --secret etcdCaKey/);
+      await program("small", undefined, certificate, { builtWith: await builtWith() });
+    });
+
     it("refuses one for a living cluster that has generated its CAs", async () => {
       await refused(await builtWith(), own);
     });
