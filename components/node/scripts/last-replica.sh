@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# shellcheck disable=SC2016,SC2154
+# shellcheck disable=SC2154
 set -euo pipefail
 
 # Keeps a ready replica of everything that the cluster needs while nodes are drained. It needs drain.sh and backends.sh.
@@ -23,6 +23,7 @@ readonly CRITICAL_NAMESPACES="kube-system calico-system"
 #   coming    whether a pod starts on a node that stays, or ends and so makes way for one
 #   why       what keeps a replica from becoming ready, as far as the objects tell
 #   failing   controllers that have failed to create a pod
+# shellcheck disable=SC2016
 readonly REPLICA_AT_RISK='
 def ready: any(.status.conditions[]?; .type == "Ready" and .status == "True");
 def tolerates($taint): any(.spec.tolerations[]?; (.effect // $taint.effect) == $taint.effect and (.key // $taint.key) == $taint.key

@@ -48,12 +48,13 @@ export function itRepairsExpiredKubelets(): void {
 
     const { code, findings } = await health();
     const shown = JSON.stringify(findings, null, 1);
-    const found = (name: string) => findings.find(({ check }) => check === name);
+    const all = findings.flatMap((cause) => [cause, ...cause.followers]);
+    const found = (name: string) => all.find(({ check }) => check === name);
     assert.equal(code, 2, shown);
     assert.equal(found("certificates")?.next, "ha repair certificates", shown);
     assert.match(found("certificates")?.seen ?? "", /kubelet-client-current\.pem[^;]* on w1/, shown);
     assert.match(found("kubelets")?.seen ?? "", new RegExp(`of ${EMBEDDING} `), shown);
-    for (const { next } of findings) assert.doesNotMatch(next, /systemctl start etcd/, shown);
+    for (const { next } of all) assert.doesNotMatch(next, /systemctl start etcd/, shown);
   });
 
   it("comes back by `ha repair certificates` alone", async function () {
