@@ -2,7 +2,8 @@ import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { connectionTo } from "../../../../components/host/connection";
 import { EngineReporter } from "../../../../components/rolling/engineReporter";
-import { hooksOf, LockOfUp } from "../../../../components/rolling/lockOfUp";
+import { LockOfUp } from "../../../../components/rolling/lockOfUp";
+import { hooksOf } from "../../../../components/host/hooks";
 import { parseCluster } from "../../../../components/spec/parse";
 
 /** Notes in /root/NAME on m1 whether the lock is still held after two looks at the engine; then fails, so that the next command is skipped. */
@@ -15,7 +16,7 @@ export function program(name: string, config: unknown, privateKey: pulumi.Input<
     logging: remote.Logging.None,
     addPreviousOutputInEnv: false,
   };
-  const stage = hooksOf("stage", () => new EngineReporter(owner).stage("nothing", () => Promise.resolve()));
+  const stage = hooksOf(() => new EngineReporter(owner).stage("nothing", () => Promise.resolve()));
   const staged = new remote.Command("staged", { ...common, create: `true ${name}` }, { hooks: stage });
   const create = `sleep 5; flock -n /run/ha-kubernetes-rolling.lock true || echo held >/root/${name}; false`;
   const fails = new remote.Command("fails", { ...common, create }, { hooks: lock.hooks, dependsOn: staged });
