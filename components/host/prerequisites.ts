@@ -29,6 +29,11 @@ export function requirePrerequisites(): Promise<void> {
   return check;
 }
 
+/** A value for `dependsOn` by which a resource waits for {@link requirePrerequisites}. */
+export function afterPrerequisites(): Promise<pulumi.Resource[]> {
+  return requirePrerequisites().then(() => []);
+}
+
 /** @throws a RunError if this version of the SDK is too old */
 export function requireSdk(version: string): void {
   if (version.localeCompare(OLDEST_SDK, "en", { numeric: true }) >= 0) return;

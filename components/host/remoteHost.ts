@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { HostSpec } from "../spec/types";
 import { connectionTo } from "./connection";
 import { joinedHooks } from "./hooks";
-import { requirePrerequisites } from "./prerequisites";
+import { afterPrerequisites } from "./prerequisites";
 import { shellQuote } from "./quote";
 import type { RoleScript } from "./roleScript";
 import { fromKeptCopy, hasChecksum, scriptFile } from "./scriptFile";
@@ -87,7 +87,7 @@ export class RemoteHost extends pulumi.ComponentResource {
     this.guard = args.guard;
     this.connection = connectionTo(args.host, args.privateKey);
     // Every phase waits for the copy.
-    const dependsOn = requirePrerequisites().then((): pulumi.Resource[] => []);
+    const dependsOn = afterPrerequisites();
     this.repair = scriptRepair(args.host, args.script, args.privateKey);
     const { user, hostKey } = args.host.ssh;
     this.copy = new remote.CopyToRemote(

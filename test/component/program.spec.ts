@@ -155,7 +155,10 @@ describe("program of a stack", () => {
 
     it("builds no cluster with a certificate whose key is missing, as it would get a generated CA for good", async () => {
       const certificate = { etcdCaCert: own["etcdCaCert"]! };
-      await assert.rejects(program("small", undefined, certificate), /config set --secret etcdCaKey/);
+      await assert.rejects(
+        program("small", undefined, certificate, {}, false),
+        /config set --secret etcdCaKey/,
+      );
       await program("small", undefined, certificate, { builtWith: await builtWith() });
     });
 
