@@ -9,8 +9,7 @@ import { privilegedNamespace } from "../objects/namespace";
 import { allowOnlyIngress } from "../objects/networkPolicy";
 import { NOBODY, RESTRICTED } from "../objects/pods";
 import { policyExceptions } from "../objects/policyExceptions";
-import { imageOf } from "../spec/addOnVersions";
-import type { StorageSpec } from "../spec/types";
+import { imageOf, type Versioned } from "../spec/addOnVersions";
 import { LOCAL_PATH_NAMESPACE } from "../spec/wellKnown";
 
 /** Provisioner to which the storage classes refer; upstream's name. */
@@ -27,9 +26,13 @@ const LABELS = { "app.kubernetes.io/name": NAME };
  */
 export function localPath(
   name: string,
-  storage: StorageSpec,
+  folder: string,
   after: pulumi.Resource[],
-  { tolerations, ...opts }: pulumi.CustomResourceOptions & { tolerations?: readonly object[] },
+  {
+    tolerations,
+    versions,
+    ...opts
+  }: pulumi.CustomResourceOptions & Versioned & { tolerations?: readonly object[] },
 ): pulumi.Resource[] {
   const { core, rbac, apps } = kubernetes;
   const resource = `${name}-local-path`;
@@ -55,7 +58,7 @@ export function localPath(
   );
   const files = new core.v1.ConfigMap(
     resource,
-    { metadata, data: localPathFiles(storage, tolerations) },
+    { metadata, data: localPathFiles(folder, tolerations, imageOf("busybox", { versions })) },
     inNamespace,
   );
   const deployment = new apps.v1.Deployment(
@@ -73,7 +76,7 @@ export function localPath(
         replicas: 1,
         strategy: { type: "Recreate" },
         selector: { matchLabels: LABELS },
-        template: { metadata: { labels: LABELS }, spec: pod(imageOf("localPathProvisioner", storage)) },
+        template: { metadata: { labels: LABELS }, spec: pod(imageOf("localPathProvisioner", { versions })) },
       },
     },
     { ...opts, dependsOn: [...account, binding, files, ...after] },
@@ -83,15 +86,16 @@ export function localPath(
 
 /** Files of the provisioner: the folder of the volumes, and the helper pod that makes and removes their subfolders. */
 export function localPathFiles(
-  storage: StorageSpec,
+  folder: string,
   tolerations: readonly object[] = [],
+  helperImage = imageOf("busybox"),
 ): Record<string, string> {
   const script = (file: string) => shellFile(join(__dirname, "scripts", file));
   return {
-    "config.json": `${JSON.stringify({ nodePathMap: [{ node: "DEFAULT_PATH_FOR_NON_LISTED_NODES", paths: [storage.localPath.folder] }] })}\n`,
+    "config.json": `${JSON.stringify({ nodePathMap: [{ node: "DEFAULT_PATH_FOR_NON_LISTED_NODES", paths: [folder] }] })}\n`,
     setup: script("setup.sh"),
     teardown: script("teardown.sh"),
-    "helperPod.yaml": toYaml(helperPod(imageOf("busybox", storage), tolerations)),
+    "helperPod.yaml": toYaml(helperPod(helperImage, tolerations)),
   };
 }
 

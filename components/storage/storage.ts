@@ -48,7 +48,13 @@ export class Storage extends pulumi.ComponentResource {
       ...(storage.ceph
         ? ceph(name, { ceph: storage.ceph, secrets, chart: cephChart, after, tolerations }, child)
         : []),
-      ...(storage.localPath.enabled ? localPath(name, storage, after, { ...child, tolerations }) : []),
+      ...(storage.localPath.enabled
+        ? localPath(name, storage.localPath.folder, after, {
+            ...child,
+            tolerations,
+            versions: storage.versions,
+          })
+        : []),
       ...(storage.nfs ? nfs(name, { chart: nfsChart, controlPlaneWorks, after }, child) : []),
       ...makeClasses(name, storage, child),
     ];

@@ -47,7 +47,7 @@ export async function askHost(remote: Remote, vip: string): Promise<HostFacts> {
   try {
     await remote.run("true");
     const before = Date.now();
-    const there = Number(await remote.run("echo $((${EPOCHREALTIME/[.,]/} / 1000))"));
+    const there = Number(await remote.run("date +%s%N")) / 1e6;
     const after = Date.now();
     const clock = { clock: (there - (before + after) / 2) / 1000, clockTolerance: (after - before) / 2000 };
     const certificates = CHECK_SCRIPTS.filter((file) => file.endsWith("hosts.sh"));

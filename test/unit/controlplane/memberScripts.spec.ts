@@ -104,7 +104,7 @@ const NODES = `
   is_node() { grep -qw "$1" /var/noted; }
   note_nodes() { local name; for name; do [ -n "\${removed[$name]:-}" ] || printf '%s ' "$name"; done >/var/noted; }
   for name in systemctl member_join node_is node_state cordon uncordon pods_can_go volumes_can_go drain_node host_answers \\
-    release_volumes renew_volumes node_is_empty api_server_ended; do eval "$name() { :; }"; done
+    release_volumes renew_volumes node_is_empty api_server_ended removal_proof; do eval "$name() { :; }"; done
   retry() { shift 2; "$@"; }`;
 
 const SHELL = [

@@ -40,7 +40,7 @@ describe("ha repair certificates", () => {
   /** The phases of a host's own script need a cluster, so they are only noted; all else runs. */
   async function answer(name: Name, command: string, input: string): Promise<string> {
     if (off.includes(name)) throw new RemoteError(name, undefined, "no route to host");
-    const [, phase] = /^bash \.ha-kubernetes-\w+\.sh (\w+)/.exec(command) ?? [];
+    const [, phase] = /exec bash \.ha-kubernetes-\w+\.sh (\w+)/.exec(command) ?? [];
     if (phase === "ready" && approves) on[name].write(SERVING, valid);
     if (phase === "renew" || phase === "api_restart") phases.push(`${name} ${phase}`);
     // Without a kubelet no API server starts.

@@ -2,13 +2,15 @@ import { accessSync, constants, readdirSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { DEFAULT_VERSIONS } from "../../../components/spec/programVersions";
+import { minorOf } from "../../../components/spec/versionNumbers";
 import { DEFAULT_KUBERNETES_VERSION } from "../../../components/spec/versions";
 import { pend } from "./programs";
 
-/** The package's versions: the tests of upgrades build others too. */
+/** The package's versions: the tests of upgrades build others too. Of containerd the lab compiles an earlier patch release. */
 const VERSIONS: Partial<Record<string, string>> = {
   kubernetes: DEFAULT_KUBERNETES_VERSION,
   ...DEFAULT_VERSIONS,
+  containerd: minorOf(DEFAULT_VERSIONS.containerd),
 };
 
 /**
@@ -20,9 +22,10 @@ export function labTool(context: Mocha.Context, tool: string, program: string): 
     process.env["HA_KUBERNETES_CACHE"] ?? join(homedir(), ".cache", "ha-kubernetes"),
     "tools",
   );
-  const prefix = VERSIONS[tool] === undefined ? `${tool}-` : `${tool}-${VERSIONS[tool]}-`;
+  const prefixes =
+    VERSIONS[tool] === undefined ? [`${tool}-`] : ["-", "."].map((end) => `${tool}-${VERSIONS[tool]}${end}`);
   const built = names(cache)
-    .filter((name) => name.startsWith(prefix) && /-[0-9a-f]{12}$/.test(name))
+    .filter((name) => prefixes.some((prefix) => name.startsWith(prefix)) && /-[0-9a-f]{12}$/.test(name))
     .map((name) => join(cache, name))
     .toSorted((a, b) => statSync(a).mtimeMs - statSync(b).mtimeMs)
     .map((folder) => join(folder, program));
