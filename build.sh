@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Makes dist/ for programs that use the package: components/, ha/ and policies/ as JavaScript with types, and the shell scripts,
-# rules, tables and checksums that the code reads from beside itself.
+# Makes dist/ for programs that use the package: components/, ha/, policies/ and provider/ as JavaScript with types, and the shell
+# scripts, rules, tables and checksums that the code reads from beside itself.
 # usage: build.sh [DIRECTORY]    default: dist
 #        build.sh --prepare      for npm, which calls it when it packs the package, also for an install from git
+#        build.sh --provider     for Pulumi, which runs `npm install` only in provider/ when it adds the package
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")"
 readonly TSC=node_modules/typescript-native/bin/tsc
@@ -11,6 +12,9 @@ if [ "${1:-}" = --prepare ]; then
   shift
   # The checkout runs the TypeScript, so its own `npm ci` needs no build. That of a program which depends on the package does.
   if [ "${npm_command:-}" = ci ] && [ "${INIT_CWD:-}" -ef . ]; then exit; fi
+elif [ "${1:-}" = --provider ]; then
+  shift
+  npm_config_include=dev bash npm-packages.sh
 fi
 if [ ! -e "$TSC" ]; then
   echo "ha-kubernetes can't be built: $TSC is not there. Likely cause: its development dependencies are not installed. Next: in $PWD: npm ci --include=dev" >&2

@@ -2,6 +2,7 @@
 export * from "./cluster";
 export * from "./clusterArgs";
 export * from "./access";
+export * from "./addOns";
 export * from "./addons/backup";
 export * from "./charts";
 export * from "./resources/checks";
@@ -25,6 +26,11 @@ export { previewHosts, previewRollingChange } from "./stack/preview";
 export { RollingChange, type RollingChangeArgs, type StagedGroup } from "./resources/change/rollingChange";
 export * from "./addons/samples";
 export * from "./spec";
-export * from "./stack/clusterFromConfig";
+export {
+  clusterFromConfig,
+  type ClusterFromConfigArgs,
+  type ClusterOutputs,
+  type StackCluster,
+} from "./stack/clusterFromConfig";
 export * from "./addons/storage";
 export * from "./resources/workers/workers";

@@ -24,6 +24,8 @@ import { warnOfUnreachableHosts } from "./unreachableHosts";
 export interface ClusterFromConfigArgs extends Pick<HaClusterArgs, "calicoChart" | "cephChart" | "nfsChart"> {
   /** The cluster, if the program computes it; addresses and host keys may be Outputs. Default: the key `ha-kubernetes:cluster` of the stack's config, which `ha adopt` needs. */
   cluster?: unknown;
+  /** A check of the program's own, which throws to refuse the config before any resource is made. */
+  validate?: (spec: ClusterSpec) => void;
 }
 
 /** Outputs that the stack must export under these names. The next run and the command `ha` read them. */
@@ -54,7 +56,7 @@ export interface StackCluster {
  * would harm the running cluster, and reads CAs and secrets from the stack's config. A stack has one such cluster, and must export `outputs`.
  */
 export async function clusterFromConfig(
-  { cluster: written, ...charts }: ClusterFromConfigArgs = {},
+  { cluster: written, validate, ...charts }: ClusterFromConfigArgs = {},
   opts?: pulumi.ComponentResourceOptions,
 ): Promise<StackCluster> {
   await requirePrerequisites();
@@ -70,7 +72,8 @@ export async function clusterFromConfig(
   const options = { builtWith: before, ownCas, renames: true };
   const first = before ? {} : await versionsOfSite(input, parsed(input, options), config, charts);
   const spec = pending.announced(parsed(input, { ...options, firstVersions: first }));
-  logWarnings(spec);
+  validate?.(spec);
+  logWarnings([...spec.warnings, ...versionWarnings(versionsInUse(readRecord(builtWith(spec))), new Date())]);
   const adopted = config.adoptedKeys(readRecord(before ?? {}).adopted);
   const privateKey = config.privateKey(spec);
   if (access) await requireReleasedVip(spec, access.hosts, privateKey);
@@ -81,7 +84,7 @@ export async function clusterFromConfig(
   const cluster = new HaCluster(
     spec.name,
     {
-      ...config.charts(spec),
+      ...config.charts(spec.versions),
       ...charts,
       cluster: spec,
       privateKey,
@@ -155,8 +158,8 @@ function parsed(input: unknown, options: ParseOptions): ClusterSpec {
   }
 }
 
-function logWarnings(spec: ClusterSpec): void {
-  const ofVersions = versionWarnings(versionsInUse(readRecord(builtWith(spec))), new Date());
-  for (const { path, value, message, cure } of [...spec.warnings, ...ofVersions])
+/** Shows the warnings of a config in Pulumi's output. */
+export function logWarnings(warnings: ClusterSpec["warnings"]): void {
+  for (const { path, value, message, cure } of warnings)
     void pulumi.log.warn(`${path} (${value}): ${message}. ${cure}`);
 }

@@ -7,7 +7,7 @@ import type { ExistingCa } from "../resources/pki/certificates";
 import type { ClusterKeys } from "../resources/pki/clusterKeys";
 import { ConfigError } from "../spec/problems";
 import { secretNames } from "../spec/secretNames";
-import type { ClusterSpec } from "../spec/types";
+import type { ClusterSpec, ServicesSpec } from "../spec/types";
 import { withRespeltNumbers } from "./respeltNumbers";
 import { CLUSTER_KEY, fromPulumi, SHARED_KEY, withShared } from "./sharedSettings";
 
@@ -44,7 +44,7 @@ export class StackConfig {
   }
 
   /** The charts' files, if the config names another directory than charts/ for them. */
-  charts({ versions }: ClusterSpec): Pick<HaClusterArgs, "calicoChart" | "cephChart" | "nfsChart"> {
+  charts(versions?: ClusterSpec["versions"]): Pick<HaClusterArgs, "calicoChart" | "cephChart" | "nfsChart"> {
     const directory = this.config.get("chartsDirectory");
     if (directory === undefined) return {};
     const file = (name: ChartName): { path: string } => ({
@@ -90,7 +90,7 @@ export class StackConfig {
   }
 
   /** Values of the secrets that the cluster names, by key. One error lists all missing ones. */
-  secrets(cluster: ClusterSpec): Record<string, pulumi.Output<string>> {
+  secrets(cluster: ServicesSpec): Record<string, pulumi.Output<string>> {
     const named = [...secretNames(cluster)];
     const absent = named.filter(([name]) => this.config.getSecret(name) === undefined);
     if (absent.length > 0)
