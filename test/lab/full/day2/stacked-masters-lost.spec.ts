@@ -25,6 +25,11 @@ const REMOVED_M1 = JSON.stringify({
   spec: { holderIdentity: "m1" },
 });
 
+async function rebuild(snapshot: string): Promise<void> {
+  const { code, output } = await ha("rebuild", snapshot);
+  assert.equal(code, 0, output);
+}
+
 describe("masters with stacked etcd that lose their data", () => {
   let check: SurvivalCheck;
   withCluster(STACKED);
@@ -75,7 +80,8 @@ describe("masters with stacked etcd that lose their data", () => {
     await reinstall(MASTERS, STACKED);
     const errors = await failingUp();
     assert(errors.includes(`the remote store holds snapshots of this cluster, the newest ${name}`), errors);
-    await runOn("m1", `echo ${name} >/var/lib/ha-kubernetes/begin-with`);
+    assert(errors.includes(`Next: ha rebuild ${name}`), errors);
+    await rebuild(name);
     await up();
     await waitForNodes();
     await check.assertSurvived(/^w\d /);
@@ -93,17 +99,16 @@ describe("masters with stacked etcd that lose their data", () => {
       /most control plane nodes were reinstalled.* Next: docs\/operations\/disaster-recovery\.md/,
     );
     await etcdctl("m3", "snapshot save /root/snapshot.db >&2");
-    const snapshot = await runOn("m3", "base64 -w0 /root/snapshot.db");
+    const file = join(lab.dir, "snapshot.db");
+    await writeFile(file, Buffer.from(await runOn("m3", "base64 -w0 /root/snapshot.db"), "base64"));
+    assert.match((await ha("rebuild", file)).output, /etcd still has data on m3; nothing was changed/);
     await reinstall(["m3"], STACKED);
-    // This folder on the machine is the host's /var/lib/etcd.
-    await writeFile(join(lab.dir, "hosts/m1/disk/etcd/snapshot.db"), Buffer.from(snapshot, "base64"));
-    await runOn(
-      "m1",
-      "mkdir -p /var/lib/ha-kubernetes && mv /var/lib/etcd/snapshot.db /root && echo /root/snapshot.db >/var/lib/ha-kubernetes/begin-with",
-    );
+    assert.match((await ha("rebuild", "--empty")).output, /no terminal for the question/);
+    await rebuild(file);
     await up();
     await waitForNodes();
     await kubectl("-n", "survival-check", "get", "configmap", "newer-than-any-snapshot");
+    assert.doesNotMatch(await runOn("m1", "ls /var/lib/ha-kubernetes"), /begin-with/);
     await check.assertSurvived(/^w\d /);
   });
 });
