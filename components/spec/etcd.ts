@@ -14,15 +14,17 @@ export const ETCD_TUNING = {
   snapshotCount: 200,
 };
 
+/** The largest quota that etcd advises (storage/quota.go, MaxQuotaBytes); its default is 2 GiB. */
+export const MAX_QUOTA_GIB = 8;
+
 /** Section `etcd`. */
 export const etcdSchema = z
   .strictObject({
     quotaGiB: z
       .int()
       .min(2)
-      .max(8)
-      // The largest that etcd advises (storage/quota.go, MaxQuotaBytes); its default is 2 GiB.
-      .default(8)
+      .max(MAX_QUOTA_GIB)
+      .default(MAX_QUOTA_GIB)
       .meta(about("Size limit of the database in GiB; etcd advises 8 at most.")),
     fsyncP99Ms: z
       .int()

@@ -40,9 +40,9 @@ export async function defragment(members: readonly Member[], progress: Progress)
 
 /**
  * Ends the alarm NOSPACE, during which etcd refuses writes: compacts the history, then defragments the members to free its space.
- * Returns the share of the quota in percent that is in use afterwards.
+ * Returns a member's status afterwards.
  */
-export async function endNoSpace(members: readonly Member[], progress: Progress): Promise<number> {
+export async function endNoSpace(members: readonly Member[], progress: Progress): Promise<MemberStatus> {
   const [first] = members;
   if (!first) throw new Error("etcd has no members");
   const { revision } = await statusOf(first.remote);
@@ -54,7 +54,7 @@ export async function endNoSpace(members: readonly Member[], progress: Progress)
   );
   await defragment(members, progress);
   await etcdctl(first.remote, "alarm disarm");
-  return (await statusOf(first.remote)).fillPercent ?? 0;
+  return statusOf(first.remote);
 }
 
 /** Waits until every member answers, one of them is the leader, and none is more than 1000 log entries behind. */

@@ -6,6 +6,7 @@ import { withHosts, type Hosts } from "../shared/hosts";
 import type { Progress } from "../shared/progress";
 import { rejoin } from "./rejoin";
 import { LoginError, RemoteError, UnreachableError } from "../../components/host/remote";
+import { MAX_QUOTA_GIB } from "../../components/spec/etcd";
 import { Lock } from "../../components/steps/lock";
 import type { StackSelection } from "../shared/stack";
 import { table } from "../shared/table";
@@ -122,14 +123,30 @@ async function alarms(queried: QueriedMember[], { fix, dryRun }: Options, progre
     printPlan(allUp(queried));
     process.stdout.write("end the alarm\n");
   } else if (fix) {
-    const full = await endNoSpace(allUp(queried), progress);
-    process.exitCode = full > 80 ? 1 : 0;
-    process.stdout.write(`The alarm has ended. The database uses ${full} % of its quota.\n`);
-    if (full > 80)
-      process.stdout.write("Next: delete objects that are not needed, or raise etcd.quotaGiB to 8\n");
+    const { text, tight } = roomLeft(await endNoSpace(allUp(queried), progress));
+    process.exitCode = tight ? 1 : 0;
+    process.stdout.write(`The alarm has ended.${text}\n`);
   } else {
     process.stdout.write("Next: ha etcd alarms --fix\n");
   }
+}
+
+/** How full the database still is, and what to do if the alarm will soon return. */
+export function roomLeft({ fillPercent, quotaGib = 0 }: Pick<MemberStatus, "fillPercent" | "quotaGib">): {
+  text: string;
+  tight: boolean;
+} {
+  if (fillPercent === undefined) return { text: "", tight: false };
+  const text = ` The database uses ${fillPercent} % of its quota of ${quotaGib} GiB.`;
+  if (fillPercent <= 80) return { text, tight: false };
+  const raise =
+    quotaGib < MAX_QUOTA_GIB
+      ? `; or raise etcd.quotaGiB to ${MAX_QUOTA_GIB}, then pulumi up`
+      : ". The quota can't be raised";
+  return {
+    text: `${text}\nNext: delete objects that are not needed, and run ha etcd defrag ten minutes later${raise}`,
+    tight: true,
+  };
 }
 
 /** All members with their status. @throws if one is down: while another one is defragmented, etcd would have no quorum */

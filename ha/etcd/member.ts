@@ -15,6 +15,8 @@ export interface MemberStatus {
   readonly usedPercent: number;
   /** Size of that file in percent of the quota; undefined before etcd 3.6. */
   readonly fillPercent?: number;
+  /** The quota in GiB; undefined before etcd 3.6. */
+  readonly quotaGib?: number;
   /** Last entry of the raft log that the member has applied. */
   readonly index: number;
   readonly revision: number;
@@ -81,7 +83,10 @@ export function readStatus(status: string, health = ""): MemberStatus {
     version,
     sizeMib: dbSize / MIB,
     usedPercent: Math.round((100 * dbSizeInUse) / dbSize),
-    ...(dbSizeQuota !== undefined && { fillPercent: Math.round((100 * dbSize) / dbSizeQuota) }),
+    ...(dbSizeQuota !== undefined && {
+      fillPercent: Math.round((100 * dbSize) / dbSizeQuota),
+      quotaGib: dbSizeQuota / MIB / 1024,
+    }),
     index: rest.raftAppliedIndex ?? 0,
     revision: header.revision ?? 0,
     ...(unit !== undefined && { latencyMs: Number(took?.[1]) * unit }),

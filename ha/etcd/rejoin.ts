@@ -50,8 +50,24 @@ export function choose(name: string, members: readonly QueriedMember[]): Queried
   if (healthy.length >= needed) return damaged;
   process.exitCode = 2;
   throw new Error(
-    `refused: only ${healthy.length} of the other members are healthy, but a quorum needs ${needed}. ` +
-      "Next: repair the others first, see: ha etcd status; if most members lost their data: ha restore",
+    `refused: only ${healthy.length} of the other members are healthy, but a quorum needs ${needed}; nothing was changed. ` +
+      `Next: ${wayOn(damaged, members)}`,
+  );
+}
+
+/** What to do after a refusal. A rejoin of the other members helps only while etcd has a quorum. */
+function wayOn(damaged: QueriedMember, members: readonly QueriedMember[]): string {
+  const down = members.filter((member) => member !== damaged && !isHealthy(member));
+  const names = down.map(({ remote }) => remote.host.name);
+  if (members.filter(isHealthy).length >= quorum(members.length) && names.length > 0)
+    return `the member on ${damaged.remote.host.name} is healthy; repair the one that is not: ha etcd rejoin ${names[0]}`;
+  const stopped = down.filter(({ status }) => !status).map(({ remote }) => remote.host.name);
+  return (
+    (stopped.length > 0
+      ? `if etcd is only stopped on ${stopped.join(", ")}, start it and run this command again; otherwise `
+      : "") +
+    "restore all members from the newest data that is left: ha restore --dry-run, then ha restore; " +
+    "if most hosts of etcd are lost, follow docs/operations/disaster-recovery.md"
   );
 }
 

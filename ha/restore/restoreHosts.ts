@@ -6,6 +6,8 @@ import { nameOf } from "../../components/plan/membership";
 import { quorum } from "../../components/spec/quorum";
 import type { MemberData, Snapshot } from "../backup/snapshots";
 
+const IF_LOST = "if they are permanently lost, follow docs/operations/disaster-recovery.md";
+
 /** Hosts that take part in a restore, and names of those that don't. */
 export interface ReachableHosts {
   readonly members: readonly Remote[];
@@ -53,9 +55,10 @@ export async function reachableHosts(
   if (reachable.members.length < quorum(members.length))
     throw new Error(
       `only ${reachable.members.length} of ${members.length} etcd hosts are reachable, without ${reachable.leftOut.join(", ")}: ` +
-        "a restored etcd needs more than half. Next: start those hosts",
+        `a restored etcd needs more than half. Next: start those hosts; ${IF_LOST}`,
     );
-  if (reachable.masters.length === 0) throw new Error("no control plane node answers. Next: start one");
+  if (reachable.masters.length === 0)
+    throw new Error(`no control plane node answers. Next: start one; ${IF_LOST}`);
   if (yes && reachable.leftOut.length > without.length)
     throw new Error(
       `no answer by ssh: ${reachable.leftOut.filter((name) => !without.includes(name)).join(", ")}. ` +

@@ -15,6 +15,7 @@ describe("readStatus", () => {
       sizeMib: 20,
       usedPercent: 25,
       fillPercent: 1,
+      quotaGib: 2,
       index: 4,
       revision: 7,
       latencyMs: 13.196633,

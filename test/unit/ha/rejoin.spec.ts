@@ -37,6 +37,15 @@ describe("choose", () => {
     assert.equal(process.exitCode, 2);
   });
 
+  it("advises a rejoin of another member only if that would be accepted, and else a restore", () => {
+    assert.throws(() => chosen("healthy", "healthy", "down"), /Next: .*ha etcd rejoin e3$/);
+    assert.throws(
+      () => chosen("down", "etcdserver: no leader", "down"),
+      /Next: if etcd is only stopped on e3, .*ha restore.*disaster-recovery\.md$/,
+    );
+    assert.throws(() => chosen("down"), /Next: restore .*ha restore/);
+  });
+
   it("counts a member with a full database as healthy", () => {
     assert.equal(chosen("down", "memberID:7 alarm:NOSPACE", "healthy"), "e1");
   });

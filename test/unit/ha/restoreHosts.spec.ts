@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Access } from "../../../components/access";
 import { Hosts } from "../../../components/observe/hosts";
-import { refuseUnknownMembers } from "../../../ha/restore/restoreHosts";
+import { reachableHosts, refuseUnknownMembers } from "../../../ha/restore/restoreHosts";
 
 describe("a restore with a state that knows m1 to m3", () => {
   const member = (n: number, healthy = true) => ({
@@ -22,6 +22,12 @@ describe("a restore with a state that knows m1 to m3", () => {
 
   it("is refused while etcd has another healthy member", () =>
     assert.rejects(withMembers(member(4)), /members on m4.*newest config/));
+
+  it("names disaster recovery if most hosts of etcd are left out", () =>
+    assert.rejects(
+      reachableHosts(hosts, { without: "m1,m2,m3" }),
+      /only 0 of 3 .* Next: .*disaster-recovery\.md/,
+    ));
 
   it("goes on if that member is dead, or etcd can't be read", async () => {
     await assert.doesNotReject(withMembers(member(4, false)));
