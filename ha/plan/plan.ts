@@ -56,18 +56,18 @@ Examples:
   $ ha --stack prod plan --base origin/main
   $ ha --stack prod plan --compare dev`,
     )
-    .action((_, command: Command) => {
+    .action(async (_, command: Command) => {
       const options = command.optsWithGlobals<Options>();
       const project = new Project(WORKING_TREE);
       if (project.file === undefined)
         throw new Error("there is no Pulumi.yaml here. Next: run ha in the project's directory");
-      if (options.compare === undefined) process.exitCode = plan(project, options);
+      if (options.compare === undefined) process.exitCode = await plan(project, options);
       else process.stdout.write(compare(project, options, options.compare));
     });
 }
 
 /** Prints the report; returns the exit code. */
-function plan(project: Project, options: Options): number {
+async function plan(project: Project, options: Options): Promise<number> {
   const { base, out, preview, policyPack } = options;
   if (out !== undefined) {
     mkdirSync(out, { recursive: true });
@@ -76,7 +76,9 @@ function plan(project: Project, options: Options): number {
   const found = reviewsOf(project, options);
   const previews = preview ? new Previews(project.directory, out, policyPack) : undefined;
   try {
-    const reviews = found.map(([one, subject]) => (previews && subject ? previews.add(one, subject) : one));
+    const reviews: Review[] = [];
+    for (const [one, subject] of found)
+      reviews.push(previews && subject ? await previews.add(one, subject) : one);
     process.stdout.write(asText(reviews, base));
     if (out !== undefined)
       for (const [i, text] of asComments(reviews, base).entries())

@@ -1,11 +1,11 @@
 /** Adds what only `pulumi preview` knows to a review: the changed resources, and the findings of policies. */
-import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { stringify } from "yaml";
 import { CLUSTER_KEY, isMap, SHARED_KEY } from "../../components/stack/sharedSettings";
+import { pulumi } from "../shared/pulumi";
 import { changedResources, fromEvents, inputsOf, type Events } from "./events";
 import { hasSecret, type Written } from "./project";
 import { parsed, type Review } from "./review";
@@ -22,7 +22,7 @@ type Preview = Events & { readonly output: string };
 
 /** Previews of a project's stacks. Call {@link close} afterwards. */
 export class Previews {
-  private readonly stored = process.env["PULUMI_BACKEND_URL"] ? storedStacks() : [];
+  private stored?: readonly string[];
   private readonly work = mkdtempSync(join(tmpdir(), "ha-plan-"));
   /** An empty stack in a backend of its own. */
   private readonly scratch = `preview-${process.pid}`;
@@ -47,11 +47,12 @@ export class Previews {
   }
 
   /** The review with the preview of its stack: against the state if the backend has that stack, else against the base's preview. */
-  add(review: Review, { file, head, base }: Subject): Review {
+  async add(review: Review, { file, head, base }: Subject): Promise<Review> {
     const { stack } = review;
     const pack = this.policyPack === undefined ? [] : ["--policy-pack", this.policyPack];
+    this.stored ??= process.env["PULUMI_BACKEND_URL"] ? await storedStacks() : [];
     if (this.stored.includes(stack)) {
-      const preview = this.preview(["--stack", stack, "--config-file", file, ...pack], {});
+      const preview = await this.preview(["--stack", stack, "--config-file", file, ...pack], {});
       const basis = "Compared with the state after the last pulumi up.";
       return this.joined(review, preview, { ...changedResources(preview.steps), basis });
     }
@@ -61,12 +62,12 @@ export class Previews {
       const warning = `not checked are resources and policies: without the state, ${obstacle}`;
       return { ...review, warnings: [...(review.warnings ?? []), warning] };
     }
-    const after = this.fromNothing(head, pack);
+    const after = await this.fromNothing(head, pack);
     const same = base && isDeepStrictEqual(base.values, head.values);
     const before = same
       ? after
       : base && after.ok && whyNotFromNothing(base) === undefined
-        ? this.fromNothing(namedLike(head, base), [])
+        ? await this.fromNothing(namedLike(head, base), [])
         : undefined;
     // Its secrets were left out on purpose.
     const preview = {
@@ -98,13 +99,14 @@ export class Previews {
     };
   }
 
-  private fromNothing({ values }: Written, options: readonly string[]): Preview {
+  private async fromNothing({ values }: Written, options: readonly string[]): Promise<Preview> {
     if (!existsSync(join(this.work, ".pulumi"))) {
-      const { ok, output } = pulumi(["stack", "init", this.scratch, "--no-select"], this.env);
+      const { code, errors } = await pulumi(["stack", "init", this.scratch, "--no-select"], "", this.env);
       // `stack init` has no --config-file.
       for (const ending of ["yaml", "yml"])
         rmSync(join(this.stackDirectory, `Pulumi.${this.scratch}.${ending}`), { force: true });
-      if (!ok) throw new Error(`pulumi can't make an empty stack: ${output.trim()}. Next: pulumi about`);
+      if (code !== 0)
+        throw new Error(`pulumi can't make an empty stack: ${errors.trim()}. Next: pulumi about`);
     }
     const plain = Object.entries(values).filter(([, value]) => !hasSecret(value));
     const config = Object.fromEntries(plain);
@@ -115,13 +117,13 @@ export class Previews {
     return this.preview(["--stack", this.scratch, "--config-file", file, ...options], this.env);
   }
 
-  private preview(options: readonly string[], env: NodeJS.ProcessEnv): Preview {
+  private async preview(options: readonly string[], env: NodeJS.ProcessEnv): Promise<Preview> {
     const log = join(this.work, "events");
     writeFileSync(log, "");
     // Unlike --json, the event log has the findings of policies. The CLI hides its option without this variable.
     const args = ["preview", "--diff", "--color", "never", "--event-log", log, ...options];
-    const { ok, output } = pulumi(args, { ...env, PULUMI_DEBUG_COMMANDS: "true" });
-    return { ...fromEvents(readFileSync(log, "utf8"), ok), output };
+    const { code, output, errors } = await pulumi(args, "", { ...env, PULUMI_DEBUG_COMMANDS: "true" });
+    return { ...fromEvents(readFileSync(log, "utf8"), code === 0), output: output + errors };
   }
 
   private diff(before: Events, after: Events): string {
@@ -171,25 +173,12 @@ function whyNotFromNothing(written: Written): string | undefined {
 }
 
 /** Names of the backend's stacks. */
-function storedStacks(): string[] {
-  const { ok, stdout, output } = pulumi(["stack", "ls", "--json"], {});
-  if (!ok)
+async function storedStacks(): Promise<string[]> {
+  const { code, output, errors } = await pulumi(["stack", "ls", "--json"]);
+  if (code !== 0)
     throw new Error(
-      `the stacks of PULUMI_BACKEND_URL can't be listed: ${output.trim()}. Likely cause: its keys are missing or wrong, or it can't be reached from here. ` +
+      `the stacks of PULUMI_BACKEND_URL can't be listed: ${errors.trim()}. Likely cause: its keys are missing or wrong, or it can't be reached from here. ` +
         "Next: pulumi stack ls, with the same variables",
     );
-  return (JSON.parse(stdout) as { name: string }[]).map(({ name }) => basename(name));
-}
-
-function pulumi(
-  args: readonly string[],
-  env: NodeJS.ProcessEnv,
-): { ok: boolean; stdout: string; output: string } {
-  const { status, stdout, stderr, error } = spawnSync("pulumi", [...args, "--non-interactive"], {
-    encoding: "utf8",
-    env: { ...process.env, PULUMI_SKIP_UPDATE_CHECK: "true", ...env },
-    maxBuffer: Infinity,
-  });
-  if (error) throw new Error(`pulumi can't be started (${error.message}). Next: install the Pulumi CLI`);
-  return { ok: status === 0, stdout, output: stdout + stderr };
+  return (JSON.parse(output) as { name: string }[]).map(({ name }) => basename(name));
 }

@@ -1,4 +1,4 @@
-import { deepEqual, doesNotMatch, equal, match, throws } from "node:assert/strict";
+import { deepEqual, doesNotMatch, equal, match, rejects } from "node:assert/strict";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { commit, edit, inExampleProject, plan } from "./project";
@@ -39,10 +39,10 @@ describe("ha plan --preview", () => {
     if (PULUMI_BACKEND_URL === undefined) delete process.env["PULUMI_BACKEND_URL"];
   });
 
-  it("compares resources with those of the base config, attaches the diff, and leaves no stack file", () => {
+  it("compares resources with those of the base config, attaches the diff, and leaves no stack file", async () => {
     edit("Pulumi.yaml", "retentionDays: 30", "retentionDays: 20");
     match(
-      plan("--stack", "prod", "--preview", "--out", "out").text,
+      (await plan("--stack", "prod", "--preview", "--out", "out")).text,
       /1 to update.*\n.*update one \(Thing\); inputs: monitoring\n/,
     );
     match(readFileSync("out/prod.diff", "utf8"), /^- +retentionDays: 30\n\+ +retentionDays: 20$/m);
@@ -53,10 +53,10 @@ describe("ha plan --preview", () => {
     );
   });
 
-  it("compares the backend's stacks with their state", () => {
+  it("compares the backend's stacks with their state", async () => {
     process.env["PULUMI_BACKEND_URL"] = "good";
     match(
-      plan("--preview").text,
+      (await plan("--preview")).text,
       /\(dev\): no change\. Without the state[^]*\(prod\): 1 to replace\. Compared with the state/,
     );
   });
@@ -65,35 +65,35 @@ describe("ha plan --preview", () => {
     ["config:\n  ha-kubernetes:cluster:\n    name: { secure: v1:x }\n", /policies: .*encrypted/],
     ["environment: [site]\n", /policies: .*Pulumi ESC/],
   ] as const)
-    it(`leaves out the preview from nothing, with the reason ${reason.source}`, () => {
+    it(`leaves out the preview from nothing, with the reason ${reason.source}`, async () => {
       writeFileSync("Pulumi.prod.yaml", text);
-      const result = plan("--stack", "prod", "--policy-pack", "mandatory");
+      const result = await plan("--stack", "prod", "--policy-pack", "mandatory");
       equal(result.code, 1);
       match(result.text, reason);
       doesNotMatch(result.text, /Resources \(/);
     });
 
-  it("previews a stack whose secret named shared hides the shared settings, without them", () => {
+  it("previews a stack whose secret named shared hides the shared settings, without them", async () => {
     writeFileSync("Pulumi.prod.yaml", "config:\n  ha-kubernetes:shared: { secure: v1:CIPHER }\n");
     commit();
-    plan("--stack", "prod", "--preview");
+    await plan("--stack", "prod", "--preview");
     deepEqual(JSON.parse(readFileSync("given", "utf8")), { config: { "ha-kubernetes:shared": {} } });
   });
 
-  it("fails if the backend's stacks can't be listed", () => {
+  it("fails if the backend's stacks can't be listed", async () => {
     process.env["PULUMI_BACKEND_URL"] = "wrong";
-    throws(() => plan("--preview"), /can't be listed: error: no access.* Next: /);
+    await rejects(plan("--preview"), /can't be listed: error: no access.* Next: /);
   });
 
-  it("lists advice of policies, and refuses a violation or a failed preview", () => {
-    const { text } = plan("--stack", "dev", "--policy-pack", "advisory");
+  it("lists advice of policies, and refuses a violation or a failed preview", async () => {
+    const { text } = await plan("--stack", "dev", "--policy-pack", "advisory");
     match(text, /Policy findings \(dev\)\n.*advisory policy rule: one breaks it\.\n/);
     doesNotMatch(text, /Refused/);
     for (const [pack, cause] of [
       ["mandatory", /Refused.*\n.*mandatory policy rule/],
       ["missing", /Refused.*\n.*no such pack/],
     ] as const) {
-      const failed = plan("--stack", "dev", "--policy-pack", pack);
+      const failed = await plan("--stack", "dev", "--policy-pack", pack);
       equal(failed.code, 2);
       match(failed.text, cause);
     }

@@ -38,13 +38,13 @@ export function edit(file: string, from: string | RegExp, to: string): void {
 }
 
 /** Runs `ha plan` in this process. */
-export function plan(...args: string[]): { code: unknown; text: string } {
+export async function plan(...args: string[]): Promise<{ code: unknown; text: string }> {
   const program = new Command().option("--stack <name>").option("--config-file <file>").exitOverride();
   addPlan(program);
   let text = "";
   const write = mock.method(process.stdout, "write", (part: string) => Boolean((text += part)));
   try {
-    program.parse(["plan", ...args], { from: "user" });
+    await program.parseAsync(["plan", ...args], { from: "user" });
     return { code: process.exitCode, text };
   } finally {
     write.mock.restore();
