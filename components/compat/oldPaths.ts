@@ -3,7 +3,7 @@
  * its old path that forwards to it.
  */
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
-import { posix } from "node:path";
+import { dirname, join, relative } from "node:path/posix";
 
 /** Directories by their old names. */
 const DIRECTORIES: Readonly<Record<string, string>> = {
@@ -47,7 +47,6 @@ const MODULES: Readonly<Record<string, string>> = {
   "spec/names": "spec/validators/names",
 };
 
-const { dirname, join, relative } = posix;
 const components = join(__dirname, "..");
 
 function forward(old: string, now: string): void {
