@@ -1,6 +1,7 @@
 import type { remote as command } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import type { HostSpec } from "../spec/types";
+import { isKnown } from "./outputs";
 import { RemoteHost, type PhaseArgs, type PhaseGuard, type Resources } from "./remoteHost";
 import type { RoleScript } from "./roleScript";
 import { predecessors, type Rollout } from "./rollout";
@@ -35,6 +36,11 @@ export function addressesOfOthers(hosts: readonly HostSpec[], host: HostSpec): s
     .filter((other) => other !== host)
     .map(({ address }) => address)
     .join(",");
+}
+
+/** Waits until Pulumi is done with a phase. A dependency would be stored, so that each added or removed host changed others in the state. */
+async function ended({ urn }: pulumi.Resource): Promise<void> {
+  if (!pulumi.runtime.isDryRun()) await isKnown(urn).catch(() => undefined);
 }
 
 /**
@@ -78,7 +84,8 @@ export abstract class HostGroup extends pulumi.ComponentResource {
         ...before.applied.map((position) => applied[position] as pulumi.Resource),
       ];
       const { after = [] } = args;
-      const all = after instanceof Promise ? after.then((others) => [...own, ...others]) : [...own, ...after];
+      const earlier = applied[index - (args.rollout.atOnce ?? Infinity)];
+      const all = Promise.all([after, earlier && ended(earlier)]).then(([others]) => [...own, ...others]);
       applied.push(remote.phase("apply", { ...args.apply(remote.host), formerName: formerApply }, all));
     }
     return { staged, applied, remotes };

@@ -8,6 +8,8 @@ export interface Rollout {
   readonly order: "together" | "first alone" | "one by one";
   /** Whether every phase `apply` waits until all hosts of the group are staged; by default a host waits for its own phase `stage` only. */
   readonly afterAllStaged?: boolean;
+  /** The most hosts that run phase `apply` at the same time; no limit by default. */
+  readonly atOnce?: number;
 }
 
 /** The hosts that one host waits for before its phase `apply`, by their positions in the group. */

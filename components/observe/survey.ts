@@ -13,7 +13,10 @@ export async function survey(remote: Remote, script?: string): Promise<Survey> {
   await awaitLogin(remote);
   // Someone may have run `up` with another copy of the state since this one copied its script.
   if (script !== undefined) await ensureScript(remote, remote.host.role, script);
-  const said = await runPhase(remote, "survey");
+  const said = await runPhase(remote, "survey").catch(async (error: unknown) => {
+    await requireBuilt(remote);
+    throw error;
+  });
   const { parts, unfinished, programs, room, api, kubelet, containerd, etcd } = said;
   const words = (text = ""): string[] => text.split(" ").filter(Boolean);
   return {
@@ -32,6 +35,16 @@ export async function survey(remote: Remote, script?: string): Promise<Survey> {
 export async function unfinishedParts(remote: Remote): Promise<HostPart[]> {
   const names = await remote.run("ls /var/lib/ha-kubernetes/before").catch(() => "");
   return names.split("\n").filter(Boolean) as HostPart[];
+}
+
+async function requireBuilt(remote: Remote): Promise<void> {
+  const { name, role } = remote.host;
+  const mark = `/var/lib/ha-kubernetes/${role === "etcd" ? "etcd-served" : "built"}`;
+  if ((await remote.run(`test -e ${mark} || echo missing`).catch(() => "")) === "missing")
+    throw new AdvisedError({
+      seen: `${name} is not part of the cluster, although this state has built it. Likely cause: someone has removed it with another copy of the state`,
+      next: `get the newest config and state; or write \`lost: true\` into its entry and run pulumi up, then delete \`lost: true\`, and it joins again`,
+    });
 }
 
 async function awaitLogin(remote: Remote): Promise<void> {

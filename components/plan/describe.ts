@@ -27,7 +27,7 @@ export function describePlan(made: Plan): string[] {
   const leaving = [...new Set(departed)].filter((name) => !lost.has(name));
   const votes = votesOf(made.basis);
   const counts = seen.workloads && countPodsToMove(seen.workloads);
-  const steps = stepsOf(made).flatMap((step) => stepLine(step, counts) ?? []);
+  const steps = stepsOf(made).flatMap((step) => describeStep(step, counts) ?? []);
   return [
     ...line("Hosts", [
       ...verb(namesIn(membership.joining), "joins", "join"),
@@ -66,13 +66,8 @@ export function notChecked(made: Plan, read: Observation): string[] {
   ];
 }
 
-/** A step in a line; undefined for one that only looks. */
-export function describeStep(step: Step, { workloads }: Observation = {}): string | undefined {
-  return stepLine(step, workloads && countPodsToMove(workloads));
-}
-
-/** @param counts by node, its pods that move */
-function stepLine(step: Step, counts: ReadonlyMap<string, number> | undefined): string | undefined {
+/** A step in a line; undefined for one that only looks. @param counts by node, its pods that move */
+export function describeStep(step: Step, counts?: ReadonlyMap<string, number>): string | undefined {
   const pods = (nodes: readonly string[]): string => {
     const count = nodes.reduce((sum, node) => sum + (counts?.get(node) ?? 0), 0);
     return counts ? `, ${plural(count, "pod")} to move` : "";

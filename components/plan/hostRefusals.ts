@@ -124,7 +124,8 @@ function lastBalancerLeaves({ wanted, seen: { balancers } }: HostChange): string
   );
 }
 
-function unannouncedClaims({ wanted: { announced }, fates }: HostChange): string | undefined {
+/** Why the claims of this plan may not be deleted; undefined if the run has listed all. */
+export function unannouncedClaims({ wanted: { announced }, fates }: HostChange): string | undefined {
   const claims = fates.filter(
     ({ fate, claim }) => fate === "deleted" && announced?.includes(claim) === false,
   );

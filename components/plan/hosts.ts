@@ -5,6 +5,7 @@
  * replacement, and etcd takes no new member while one is down.
  */
 import type { Member, Observation } from "../observe/observation";
+import { etcdRole } from "../spec/hosts/etcdHosts";
 import { nameOf, type Membership } from "./membership";
 import { ifAny, type Step } from "./step";
 import type { Departures, VolumeFate } from "./volumes";
@@ -38,6 +39,22 @@ export function lostSteps(change: HostChange): Step[] {
     ...gone.map((node): Step => ({ do: "deleteNode", node })),
     ...withoutNode.map(removeMember),
   ];
+}
+
+/**
+ * Members that are down and have to leave go first if another member has to join or restart: etcd takes no new member beside them, and
+ * their votes could close the gate for good. Otherwise they wait until all nodes are empty, so that the edit can be taken back.
+ */
+export function deadMemberSteps({ wanted, seen, membership }: HostChange, restarts: readonly Step[]): Step[] {
+  const working = new Set(seen.members?.filter(({ healthy }) => healthy).map(({ address }) => address));
+  const areInTheWay =
+    wanted.hosts.some(({ role, address }) => role === etcdRole(wanted.topology) && !working.has(address)) ||
+    restarts.some((step) => step.do === "restart" && step.interrupts.includes("etcd"));
+  // Without a quorum no member can leave, and this `up` may be what prepares the hosts for a restore.
+  if (!areInTheWay || working.size === 0) return [];
+  return [...membership.lostMembers, ...membership.leavingMembers]
+    .filter(({ healthy }) => !healthy)
+    .map(removeMember);
 }
 
 /** New hosts join, before running ones leave, so that etcd never has fewer members than before. */

@@ -3,7 +3,7 @@ import type { Observation, Survey } from "../observe/observation";
 import { byVersion, minorOf, minorsBetween } from "../spec/versionNumbers";
 import { nameOf, type Membership } from "./membership";
 import { drainRefusals } from "./pods";
-import { kubeletStep, needsDrain, noHostHas, upgradeBegins } from "./restarts";
+import { isUpgraded, kubeletStep, needsDrain, noHostHas, upgradeBegins } from "./restarts";
 import type { Refusal } from "./step";
 import { isNode, joinLater, namesIn, type Wanted } from "./wanted";
 
@@ -60,13 +60,16 @@ function skewedJoins(
   const published = notes?.published ?? kubernetes;
   const isLater = (version: string | undefined): boolean =>
     minorsBetween(published, version ?? published) > 0;
-  const ahead = surveys.find(({ versions }) => versions.api === undefined && isLater(versions.kubelet));
   const servers = surveys.flatMap(({ versions }) => versions.api ?? []);
+  // A kubelet whose change was killed may have the servers' version, and not have reported it.
+  const kubeletOf = ({ versions, unfinished }: Survey): string | undefined =>
+    (unfinished.includes("node") ? servers.find(isLater) : undefined) ?? versions.kubelet;
+  const ahead = surveys.find((one) => one.versions.api === undefined && isLater(kubeletOf(one)));
   const areMixed = isLater(kubernetes) && servers.some(isLater) && !servers.every(isLater);
   return joining.flatMap(({ name, role }) => {
     const later = joinLater(wanted, name);
     if (role === "master" && ahead) {
-      const { kubelet } = ahead.versions;
+      const kubelet = kubeletOf(ahead);
       const text =
         `${name} would join with an API server of ${published}, but ${ahead.name} has kubelet ${kubelet} already. ` +
         `Safe path: finish the upgrade to ${kubelet}: with that version, ${later}`;
@@ -111,14 +114,14 @@ function changesDuringUpgrade(wanted: Wanted, seen: Observation, membership: Mem
   const added = joining.filter(
     (host) => host.role !== "loadbalancer" && !wanted.known.some(({ name }) => name === host.name),
   );
-  const isUpgraded = (seen.surveys ?? []).every(({ versions: { api = kubernetes, kubelet = kubernetes } }) =>
-    [api, kubelet].every((version) => version === kubernetes),
-  );
-  if ((published !== kubernetes && !isUpgraded) || noHostHas("etcd", etcd, seen)) {
+  if ((published !== kubernetes && !isUpgraded(wanted, seen)) || noHostHas("etcd", etcd, seen)) {
     const moving = [...new Set([...namesIn(added), ...departures.leaving, ...leavingMembers.map(nameOf)])];
-    const text =
-      `hosts join or leave in the same edit as the upgrade: ${moving.join(", ")}. Safe path: write the old version again and run pulumi up for the hosts, ` +
-      "then upgrade; or change the hosts after the upgrade";
+    const hasBegun = published !== kubernetes && !noHostHas("api", kubernetes, seen);
+    const path =
+      hasBegun && added.length === 0
+        ? "put their entries back and finish the upgrade, which has begun; then delete them again"
+        : "write the old version again and run pulumi up for the hosts, then upgrade; or change the hosts after the upgrade";
+    const text = `hosts join or leave in the same edit as the upgrade: ${moving.join(", ")}. Safe path: ${path}`;
     return moving.length > 0 ? [{ text }] : [];
   }
   const nodes = namesIn(added.filter(isNode));
@@ -203,8 +206,7 @@ function pathObstacles({ versions }: Wanted, { surveys = [], notes }: Observatio
       : []),
     ...(published && minorsBetween(published, kubernetes) < 0
       ? [
-          `the upgrade to ${published} is complete, and Kubernetes can't go back to ${kubernetes}. Safe path: write ${published} again. ` +
-            "If that is refused as skipping a version, the state is older than the cluster: get the newest state",
+          `the upgrade to ${published} is complete, and Kubernetes can't go back to ${kubernetes}. Safe path: write ${published} again`,
         ]
       : []),
     ...(etcdBehind

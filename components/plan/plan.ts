@@ -1,7 +1,7 @@
 /** The planner: from the config and what is seen of the cluster to a list of steps, or a refusal. It is pure, and stores no progress. */
-import type { Observation, Topic } from "../observe/observation";
+import type { Member, Observation, Topic } from "../observe/observation";
 import { hostRefusals, remainingBalancers } from "./hostRefusals";
-import { joinSteps, leavingSteps, lostSteps, type HostChange } from "./hosts";
+import { deadMemberSteps, joinSteps, leavingSteps, lostSteps, type HostChange } from "./hosts";
 import { membershipOf } from "./membership";
 import { orderRefusals, restartRefusals } from "./obstacles";
 import { needsDrain, restartSteps, upgradeBegins } from "./restarts";
@@ -13,6 +13,8 @@ import { isNode, namesIn, type Wanted } from "./wanted";
 export interface Plan {
   /** Dead hosts leave. */
   readonly lost: readonly Step[];
+  /** Dead members of etcd that are in the way of the joins or the restarts. */
+  readonly deadMembers: readonly Step[];
   readonly joins: readonly Step[];
   /** What an interrupted run or a restore has left on the hosts that stay. */
   readonly repairs: readonly Step[];
@@ -32,11 +34,13 @@ export const BASICS: readonly Topic[] = ["members", "nodes", "notes"];
 export function plan(wanted: Wanted, seen: Observation): Plan {
   const membership = membershipOf(wanted, seen);
   const basis = { wanted, seen, membership, fates: volumeFates(membership.departures, seen) };
+  const restarts = restartSteps(wanted, seen);
   return {
     lost: lostSteps(basis),
+    deadMembers: deadMemberSteps(basis, restarts),
     joins: joinSteps(basis),
     repairs: repairSteps(basis),
-    restarts: restartSteps(wanted, seen),
+    restarts,
     leaving: leavingSteps(basis),
     refusals: {
       hosts: hostRefusals(basis),
@@ -48,8 +52,11 @@ export function plan(wanted: Wanted, seen: Observation): Plan {
 }
 
 /** All steps, in their order. */
-export function stepsOf({ lost, joins, repairs, restarts, leaving }: Plan): Step[] {
-  return [...lost, ...joins, ...repairs, ...restarts, ...leaving];
+export function stepsOf({ lost, deadMembers, joins, repairs, restarts, leaving }: Plan): Step[] {
+  const all = [...lost, ...deadMembers, ...joins, ...repairs, ...restarts, ...leaving];
+  const firstFor = (member: Member): Step | undefined =>
+    all.find((step) => step.do === "removeMember" && step.member === member);
+  return all.filter((step) => step.do !== "removeMember" || firstFor(step.member) === step);
 }
 
 /** What a plan needs to see besides the {@link BASICS} and the surveys. Most runs need none of it. */

@@ -25,7 +25,24 @@ export function restartSteps(wanted: Wanted, seen: Observation): Step[] {
   const all = [...early, ...nodeSteps(order, (node) => !goesBack(node), whole)];
   const publishes =
     order.surveyed.some(({ host }) => host.role === "master") && needsPublishing(wanted, seen);
-  return publishes ? [...all, { do: "publish" }] : all;
+  if (!publishes) return all;
+  const publish = { do: "publish" } as const;
+  // After a restore only kubeadm's configuration has the old version. It keeps out new control plane nodes, which the gate may need.
+  const { kubernetes } = wanted.versions;
+  const goesFirst =
+    all.length > 0 &&
+    (seen.notes?.published ?? kubernetes) !== kubernetes &&
+    isUpgraded(wanted, seen) &&
+    wanted.hosts.every(({ name }) => (order.nodes.get(name)?.kubelet ?? kubernetes) === kubernetes) &&
+    order.surveyed.every(({ unfinished }) => unfinished.length === 0);
+  return goesFirst ? [publish, ...all, publish] : [...all, publish];
+}
+
+/** Whether the API servers and kubelets of the surveyed hosts have the config's version. */
+export function isUpgraded({ versions: { kubernetes } }: Wanted, { surveys = [] }: Observation): boolean {
+  return surveys.every(({ versions: { api = kubernetes, kubelet = kubernetes } }) =>
+    [api, kubelet].every((version) => version === kubernetes),
+  );
 }
 
 /** Whether kubeadm's configuration in the cluster, kube-proxy or CoreDNS may be behind the config. */

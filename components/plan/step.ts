@@ -51,7 +51,7 @@ export type Step =
   | { readonly do: "reopen"; readonly nodes: readonly string[] }
   /** Waits until Kubernetes takes these hosts for dead, and lets their pods start elsewhere at once, with their volumes. */
   | { readonly do: "release"; readonly nodes: readonly string[] }
-  /** Hosts join. Their own resources do it, which have the secrets. */
+  /** Hosts join, each by its phase `apply`, whose resource has the secrets. */
   | { readonly do: "join"; readonly hosts: readonly string[] }
   /** Waits until new nodes are Ready, as the pods of those that leave may need them. */
   | { readonly do: "await"; readonly nodes: readonly string[] }

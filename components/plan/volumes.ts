@@ -23,8 +23,10 @@ export interface VolumeFate {
   readonly nodes: readonly string[];
   /** `deleted`: its pod gets an empty volume elsewhere. `kept`: nobody has agreed to that. `refused`: it keeps its node in the cluster. */
   readonly fate: "deleted" | "kept" | "refused";
-  /** Why it is refused, with the commands that would let it go. */
-  readonly advice: string;
+  /** Why its claim is not deleted. */
+  readonly reason: string;
+  /** The commands that would let it go. */
+  readonly commands: string;
 }
 
 /** The StatefulSet whose template has made a claim, and the pod for which it did. */
@@ -72,7 +74,7 @@ export function volumeFates(departures: Departures, seen: Observation): VolumeFa
         pod: user?.pod,
         nodes: on,
         fate: replaceable ? "deleted" : wiped ? "refused" : "kept",
-        advice: adviceFor(volume, { used, local, user }),
+        ...adviceFor(volume, { used, local, user }),
       },
     ];
   });
@@ -84,7 +86,10 @@ export function volumesRefusal(fates: readonly VolumeFate[]): string | undefined
   if (refused.length === 0) return undefined;
   return [
     "the data of these claims would be lost with their hosts. Move it first, or run one of these commands; if a host is permanently lost, put its entry back with `lost: true`:",
-    ...refused.map(({ claim, nodes, advice }) => `  ${claim} on ${nodes.join(", ")}: ${advice}`),
+    ...refused.map(
+      ({ claim, nodes, reason, commands }) =>
+        `  ${claim} on ${nodes.join(", ")}: ${reason} If the data may go: ${commands}`,
+    ),
   ].join("\n");
 }
 
@@ -142,7 +147,7 @@ function hasConsent({ metadata, spec }: Controller): boolean {
 function adviceFor(
   { metadata, spec }: Volume,
   { used, local, user }: { readonly used: boolean; readonly local: boolean; readonly user: User | undefined },
-): string {
+): Pick<VolumeFate, "reason" | "commands"> {
   const kubectl = `kubectl -n ${spec.claimRef?.namespace}`;
   const why = (): string => {
     if (!used) return "its volume is retained.";
@@ -160,5 +165,5 @@ function adviceFor(
       ? [`kubectl delete pv ${metadata.name} --wait=false`]
       : []),
   ];
-  return `${why()} If the data may go: ${commands.join("; ")}`;
+  return { reason: why(), commands: commands.join("; ") };
 }

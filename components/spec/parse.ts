@@ -22,6 +22,7 @@ import { ConfigError } from "./problems";
 import { DEFAULT_VERSIONS } from "./programVersions";
 import { proxyRule } from "./proxy";
 import { readRecord, type BuiltWith } from "./record/builtWith";
+import { caughtUp } from "./upgradePath";
 import { keptAddOns } from "./record/keptAddOns";
 import type { ClusterRecord } from "./record/record";
 import { dockerHubRule, registriesRule } from "./registries";
@@ -91,14 +92,20 @@ export interface ParseOptions {
    * Default: the pinned ones.
    */
   readonly firstVersions?: ChosenVersions;
+  /**
+   * The version of Kubernetes that the cluster was seen to run. It counts if it is later than the record's.
+   *
+   * Default: the record's.
+   */
+  readonly runningVersion?: string | undefined;
 }
 
 /** The checked, complete and frozen cluster of a config; throws a ConfigError with every problem at once. */
 export function parseCluster(
   input: unknown,
-  { builtWith, ownCas, renames = false, firstVersions = {} }: ParseOptions = {},
+  { builtWith, ownCas, renames = false, firstVersions = {}, runningVersion }: ParseOptions = {},
 ): ClusterSpec {
-  const record = builtWith && readRecord(builtWith);
+  const record = builtWith && caughtUp(readRecord(builtWith), runningVersion);
   const { config, errors: ofSchema } = readConfig(clusterSchema, withRunningVersion(input, record));
   const ofRules = applyRules(CLUSTER_RULES, config, record !== undefined);
   const ofCas = ownCas ? caFingerprints(ownCas) : { fingerprints: {}, problems: [] };

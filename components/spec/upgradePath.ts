@@ -30,6 +30,13 @@ export function runningVersions({
   return { kubernetes: settings.kubernetesVersion, ...versions };
 }
 
+/** The record with the version of Kubernetes that another copy of the state has upgraded the cluster to. */
+export function caughtUp(record: ClusterRecord, running: string | undefined): ClusterRecord {
+  const { kubernetesVersion = running } = record.settings;
+  if (running === undefined || minorsBetween(kubernetesVersion ?? running, running) <= 0) return record;
+  return { ...record, settings: { ...record.settings, kubernetesVersion: running } };
+}
+
 /** Changes of versions that a running cluster can't take in one `up`. */
 export function pathProblems(record: ClusterRecord, cluster: Cluster): Problem[] {
   const running = runningVersions(record);

@@ -24,7 +24,7 @@ export const NODE_EXPORTER_PORT = 9100;
 /** Name of Velero's server, its pods and its scrape job. */
 export const VELERO = "velero";
 
-/** Namespace of the package's own Leases, which bound how many nodes join or restart at once. */
+/** Namespace of the package's own notes, such as those of removed nodes. */
 export const OWN_NAMESPACE = "ha-kubernetes";
 
 /** Name of the log collector, its pods and its scrape job. */

@@ -17,6 +17,7 @@ import type { ClusterSpec } from "../spec/types";
 import { firstVersions } from "./firstVersions";
 import { PendingValues } from "./pendingValues";
 import { previewPlan, runningImages } from "./preview";
+import { runningVersion } from "./runningVersion";
 import { StackConfig } from "./stackConfig";
 import { warnOfUnreachableHosts } from "./unreachableHosts";
 
@@ -67,7 +68,8 @@ export async function clusterFromConfig(
   };
   const pending = new PendingValues();
   const input = (await pending.resolve(written, access)) ?? config.cluster();
-  const options = { builtWith: before, ownCas, renames: true };
+  const remembered = { builtWith: before, ownCas, renames: true };
+  const options = { ...remembered, runningVersion: await runningVersion(input, remembered, access) };
   const first = before ? {} : await versionsOfSite(input, parsed(input, options), config, charts);
   const spec = pending.announced(parsed(input, { ...options, firstVersions: first }));
   logWarnings(spec);

@@ -1,15 +1,20 @@
 /** Observe, plan, run: the parts of a plan as `pulumi up` and `ha restore` carry them out. Each begins with a new look at the cluster. */
 import { AdvisedError, seenIn } from "../host/advisedError";
+import { REAL_TIME } from "../host/retry";
 import type { Observation, Observer, Survey } from "../observe/observation";
 import type { Edit } from "../plan/expected";
 import { expectation, forecast, type Forecast } from "../plan/forecast";
+import { unannouncedClaims } from "../plan/hostRefusals";
 import { unhealthyHosts } from "../plan/obstacles";
 import { BASICS, detailsFor, plan, refusalText, type Plan } from "../plan/plan";
 import { upgradeBegins } from "../plan/restarts";
-import type { Refusal, Step } from "../plan/step";
+import type { Refusal } from "../plan/step";
 import { namesIn, type Wanted } from "../plan/wanted";
 import { NotReleasedError, type Run } from "./cluster";
 import { patiently, runSteps } from "./run";
+
+/** Milliseconds after which a member that was down is asked again, as a busy one fails single checks too. */
+const SECOND_LOOK_MS = 5000;
 
 /** The config, with a way to learn of more hosts that the state knows, such as those of an `up` that failed. It is slow. */
 export interface Goal extends Wanted {
@@ -26,9 +31,8 @@ export async function lookAhead(
   const wanted = await withStoredHosts(goal, basics);
   const topics = basics.nodes ? detailsFor(wanted, expectation(wanted, edit, basics)) : [];
   const read = { ...(await cluster.observe(topics)), ...basics };
-  const sick = upgradeBegins(wanted, expectation(wanted, edit, read))
-    ? [...unhealthyHosts(wanted, read).keys()]
-    : [];
+  const mattersNow = upgradeBegins(wanted, expectation(wanted, edit, read)) || wanted.unbuilt.length > 0;
+  const sick = mattersNow ? [...unhealthyHosts(wanted, read).keys()] : [];
   const unfinished = await Promise.all(
     sick.map(async (name) => [name, await cluster.unfinished(name)] as const),
   );
@@ -40,15 +44,26 @@ export async function removeLostHosts(run: Run, wanted: Wanted): Promise<void> {
   const seen = await look(run.cluster, wanted);
   if (seen.problem !== undefined) return;
   const made = plan(wanted, seen);
-  const claims = made.lost.flatMap((step) => (step.do === "deleteClaims" ? step.claims : []));
-  if (claims.some(({ claim }) => wanted.announced?.includes(claim) === false)) return;
+  if (unannouncedClaims(made.basis) !== undefined) return;
   await runSteps(run, made.lost).catch((error: unknown) => {
     if (!(error instanceof NotReleasedError)) throw error;
   });
 }
 
+/** Before members of etcd join, the dead ones leave that are in their way. */
+export async function prepareJoins(run: Run, goal: Goal): Promise<void> {
+  const seen = await run.cluster.observe(["members"]);
+  await removeDeadMembers(run, plan(await withStoredHosts(goal, seen), seen));
+}
+
+/** The same for `ha etcd rejoin`. It knows the hosts that are there, so a dead member of any other host is in the way. */
+export async function prepareRejoin(run: Run, wanted: Wanted): Promise<void> {
+  const seen = await run.cluster.observe(["members"]);
+  await removeDeadMembers(run, plan({ ...wanted, known: seen.members ?? [] }, seen));
+}
+
 /** Restarts on these hosts what differs from the config that they have staged. */
-export async function restartHosts(run: Run, wanted: Wanted, names: readonly string[]): Promise<void> {
+export async function restartHosts(run: Run, wanted: Goal, names: readonly string[]): Promise<void> {
   const { cluster, progress } = run;
   const hasApi = wanted.hosts.some(({ role }) => role === "master");
   // No node leaves in this part.
@@ -56,9 +71,10 @@ export async function restartHosts(run: Run, wanted: Wanted, names: readonly str
   const once = async (): Promise<Observation> => {
     const surveys = await progress.stage("where the hosts stand", () => cluster.survey(names));
     const seen = await progress.stage("checks", () => look(cluster, staying, surveys));
-    const made = plan({ ...wanted, known: [] }, seen);
+    const made = plan(await withStoredHosts(wanted, { members: seen.members }), seen);
     refuse(made.refusals.restarts);
-    await runSteps(run, [...deadMembersFirst(made), ...made.repairs, ...made.restarts]);
+    await removeDeadMembers(run, made);
+    await runSteps(run, [...made.repairs, ...made.restarts]);
     return seen;
   };
   // Without the API a plan ends after the control planes, whose restart may have repaired it.
@@ -85,8 +101,8 @@ export async function removeHosts(run: Run, goal: Goal): Promise<void> {
   const { problem } = made.basis.seen;
   if (problem !== undefined)
     throw new AdvisedError({
-      seen: `the cluster's hosts can't be read, so none was removed: ${problem}. Likely cause: the API or etcd is down`,
-      next: `ha health, then ${run.command} again`,
+      seen: `the cluster's hosts can't be read, so none was removed: ${problem}. Likely cause: the API or etcd is down, or another copy of the state has replaced the control plane nodes`,
+      next: `ha health, or get the newest config and state; then ${run.command} again`,
     });
   // First, so that hosts whose entries were put back are in service again, whatever is refused.
   await runSteps(run, made.repairs);
@@ -109,9 +125,9 @@ export async function afterRestore(
   const seen = await look(run.cluster, wanted);
   if (!seen.nodes || !seen.notes) return [`the restored cluster can't be read: ${seen.problem}`];
   const { repairs, lost, leaving, basis } = plan(wanted, seen);
-  for (const { claim, nodes, advice } of basis.fates)
+  for (const { claim, nodes, commands } of basis.fates)
     run.progress.say(
-      `${claim} stays bound to ${nodes.join(", ")}, which has left, so its pod can't start. ${advice.replace(/.*(If the data may go)/, "$1")}`,
+      `${claim} stays bound to ${nodes.join(", ")}, which has left, so its pod can't start. If the data may go: ${commands}`,
     );
   const publish = async (): Promise<void> => {
     const surveys = await run.progress.stage("where the control plane stands", () =>
@@ -136,11 +152,15 @@ export async function afterRestore(
   return problems;
 }
 
-/** Only a lost node makes `up` call {@link removeLostHosts}. A lost member of external etcd would stay, and could close the gate for good. */
-function deadMembersFirst({ lost, restarts, basis }: Plan): Step[] {
-  if (basis.wanted.topology !== "external") return [];
-  if (!restarts.some((step) => step.do === "restart" && step.interrupts.includes("etcd"))) return [];
-  return lost.filter((step) => step.do === "removeMember" && !step.member.healthy);
+async function removeDeadMembers(run: Run, { deadMembers }: Plan): Promise<void> {
+  if (deadMembers.length === 0) return;
+  await (run.clock ?? REAL_TIME).sleep(SECOND_LOOK_MS);
+  const { members = [] } = await run.cluster.observe(["members"]);
+  const down = new Set(members.filter(({ healthy }) => !healthy).map(({ id }) => id));
+  await runSteps(
+    run,
+    deadMembers.filter((step) => step.do === "removeMember" && down.has(step.member.id)),
+  );
 }
 
 async function look(cluster: Observer, wanted: Wanted, surveys?: readonly Survey[]): Promise<Observation> {

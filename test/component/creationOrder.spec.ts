@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
-import type { Run } from "./support/engine";
+import { setTimeout as sleep } from "node:timers/promises";
+import * as pulumi from "@pulumi/pulumi";
+import { Pki, Workers } from "../../components";
+import { record, type Run } from "./support/engine";
 import { build, example, exampleRun, smallWith } from "./support/stacks";
 
 /** Names of the phases that a phase waits for, on its own host and on others. */
@@ -166,6 +169,27 @@ describe("order of a cluster with stacked etcd", () => {
 });
 
 describe("order of many workers", () => {
+  it("lets only the profile's number join at the same time", async () => {
+    const small = example("small");
+    const cluster = { ...small, node: { ...small.node, joinConcurrency: 2 } };
+    let [running, most] = [0, 0];
+    await record(() => {
+      const monitor = pulumi.runtime.getMonitor()!;
+      const register = monitor.registerResource.bind(monitor) as (...call: unknown[]) => unknown;
+      const slowly = (request: { getName(): string }, done: unknown) => {
+        if (!request.getName().endsWith("-apply")) return register(request, done);
+        most = Math.max(most, ++running);
+        return sleep(200).then(() => {
+          running -= 1;
+          register(request, done);
+        });
+      };
+      Object.assign(monitor, { registerResource: slowly });
+      return new Workers("workers", { cluster, pki: new Pki("pki", { cluster }), joinAfter: [] });
+    });
+    assert.ok(small.hosts.workers.length > 2 && most > 0 && most <= 2, `${most} at once`);
+  });
+
   it("lets no worker wait for another, so that adding or removing one changes no other in the state", async () => {
     const run = await exampleRun("large");
     for (const { name } of example("large").hosts.workers) {

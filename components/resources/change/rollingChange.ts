@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import { connectionTo } from "../../host/connection";
 import { hooksOf } from "../../host/hooks";
-import { hasRun, noteCommandLine } from "../../host/outputs";
+import { hasRun, noteCommandLine, valueOf } from "../../host/outputs";
 import type { RoleScript } from "../../host/roleScript";
 import { fingerprint } from "../../objects/fingerprint";
 import { rolesToSurvey, type Announcement } from "../../plan/announcement";
@@ -17,6 +17,7 @@ import type { Lock } from "../../steps/lock";
 import { workId } from "./workId";
 import { LockOfUp } from "./lockOfUp";
 import { withRun } from "./runOfUp";
+import { storedHosts } from "./storedHosts";
 
 const PARTIAL =
   "hosts were left out of this run, so nothing was restarted. Likely cause: --target or --exclude. Next: pulumi up without them, or add --exclude-dependents";
@@ -120,7 +121,7 @@ export class RollingChange extends pulumi.ComponentResource {
 
   private run(args: RollingChangeArgs, roles: readonly string[], lock: Lock): Promise<void> {
     const { cluster, groups } = args;
-    const all = wantedOf(cluster);
+    const all = { ...wantedOf(cluster, args.announced?.known), stored: storedHosts };
     const hosts = onlyEtcd(groups) ? cluster.hosts.etcd : all.hosts;
     // A program may build its roles by themselves, so the hosts of others may have yet to join.
     const unbuilt = namesIn(hosts.filter((host) => !groups.some(({ role }) => role === host.role)));
@@ -160,19 +161,16 @@ async function changedIds(
   groups: readonly StagedGroup[],
   { oldInputs, newInputs }: pulumi.ResourceHookArgs,
 ): Promise<string[]> {
-  const plain = <T>(value: pulumi.Input<T>): Promise<T> =>
-    new Promise((resolve) => pulumi.output(value).apply((known) => resolve(known as T)));
   const roles = groups.map(({ role }) => role);
   if (oldInputs?.["create"] === undefined) {
-    const said = await plain<string[]>(
+    const said = await valueOf(
       pulumi.all(groups.flatMap(({ applied }) => applied.map(({ stdout }) => stdout))),
     );
-    return said.some((text) => /^running=yes$/m.test(text)) ? roles : [];
+    return said?.some((text) => /^running=yes$/m.test(text)) ? roles : [];
   }
-  const [before, now] = await Promise.all([
-    plain<string>(oldInputs["create"] as string),
-    plain<string>(newInputs?.["create"] as string),
-  ]);
+  const [before = "", now = ""] = await Promise.all(
+    [oldInputs, newInputs].map((inputs) => valueOf(pulumi.output(inputs?.["create"] as string))),
+  );
   return [...roles, "work"].filter((id) =>
     now.split(" ").some((word) => word.startsWith(`${id}=`) && !before.split(" ").includes(word)),
   );

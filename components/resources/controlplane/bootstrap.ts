@@ -89,8 +89,8 @@ function joinerMay(rules: readonly Rule[], namespace?: string): object[] {
 }
 
 /**
- * Objects that the first master creates after `kubeadm init`: the joiner's rights to create join tokens and to take a Lease before a worker
- * joins, a policy that limits the joiner to Secrets of type bootstrap.kubernetes.io/token, and a ConfigMap that marks the
+ * Objects that the first master creates after `kubeadm init`: the joiner's rights to create join tokens and to admit a removed
+ * worker, a policy that limits the joiner to Secrets of type bootstrap.kubernetes.io/token, and a ConfigMap that marks the
  * initialisation as complete.
  */
 export const BOOTSTRAP_OBJECTS = [
@@ -101,7 +101,7 @@ export const BOOTSTRAP_OBJECTS = [
       {
         apiGroups: ["coordination.k8s.io"],
         resources: ["leases"],
-        verbs: ["get", "list", "create", "update", "delete"],
+        verbs: ["get", "delete"],
       },
       // A worker that joins under the name of a removed one deletes that name's annotation.
       { apiGroups: [""], resources: ["namespaces"], resourceNames: [OWN_NAMESPACE], verbs: ["get", "patch"] },

@@ -16,6 +16,7 @@ import { NODE_SCRIPTS } from "../node/scripts";
 import type { NamedSecrets } from "../../objects/secrets";
 import type { Pki } from "../pki/pki";
 import { guardOf } from "../change/lockOfUp";
+import { guardOfMembers } from "../change/memberJoins";
 import { readyAfter, type StagedGroup } from "../change/rollingChange";
 import type { ClusterSpec, HostSpec } from "../../spec/types";
 import { ADMISSION, auditPolicy, authenticationConfig, encryptionConfig } from "./apiFiles";
@@ -83,7 +84,7 @@ export class ControlPlane extends HostGroup {
       // etcd takes one learner at a time, and kubeadm waits for its place. That is fast, but a running cluster must not risk two failed joins.
       rollout: { order: cluster.topology === "stacked" && cluster.living ? "one by one" : "first alone" },
       after: args.after,
-      guard: guardOf(args),
+      guard: cluster.topology === "stacked" ? guardOfMembers(args, this) : guardOf(args),
       formerNames: { stage: "prepare", apply: "kubeadm" },
       stage: (host) => ({
         parameters: { cluster: pki.clusterId, first: originParameters(cluster, host).first, ...certificates },

@@ -105,7 +105,7 @@ export const STEERING_POLICIES: readonly object[] = [
     group: "coordination.k8s.io",
     resources: ["leases"],
     namespaces: [OWN_NAMESPACE],
-    harmless: `${BY_JOINER} && ${NAME}.startsWith(${DELETES} ? "removed-" : "join-")`,
+    harmless: `${BY_JOINER} && ${DELETES} && ${NAME}.startsWith("removed-")`,
     what: "the Leases of this namespace",
   }),
   ...adminsOnly({

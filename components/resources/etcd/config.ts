@@ -1,6 +1,5 @@
 import { join } from "node:path";
 import { toYaml } from "../../spec/yaml";
-import { QUORUM_SCRIPT } from "../../host/quorumScript";
 import type { ClusterSpec } from "../../spec/types";
 import { ETCD_METRICS_PORT } from "../../spec/wellKnown";
 
@@ -8,12 +7,9 @@ import { ETCD_METRICS_PORT } from "../../spec/wellKnown";
 export const ETCD_PKI = "/etc/etcd/pki";
 
 /** Shell files for hosts with a member of etcd, which restore it from a snapshot or copy its data from its peers. */
-export const MEMBER_SCRIPTS = [
-  QUORUM_SCRIPT,
-  ...["snapshot", "restore", "members", "join", "way-back"].map((name) =>
-    join(__dirname, `scripts/${name}.sh`),
-  ),
-];
+export const MEMBER_SCRIPTS = ["snapshot", "restore", "members", "join", "way-back"].map((name) =>
+  join(__dirname, `scripts/${name}.sh`),
+);
 
 /** Shell file that tells whether data of etcd is this cluster's. */
 export const IDENTITY_SCRIPT = join(__dirname, "scripts/identity.sh");

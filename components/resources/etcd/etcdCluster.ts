@@ -5,7 +5,7 @@ import { DIRECT_SCRIPT } from "../../host/directScript";
 import { proxySecrets } from "../../host/egress";
 import type { NamedSecrets } from "../../objects/secrets";
 import type { Pki } from "../pki/pki";
-import { guardOf } from "../change/lockOfUp";
+import { guardOfMembers } from "../change/memberJoins";
 import { readyAfter, type StagedGroup } from "../change/rollingChange";
 import type { ScrapeTarget } from "../../spec/scrapeTarget";
 import type { ClusterSpec, HostSpec } from "../../spec/types";
@@ -99,7 +99,7 @@ export class EtcdCluster extends HostGroup {
       privateKey: args.privateKey,
       script,
       rollout: { order: "one by one", afterAllStaged: true },
-      guard: guardOf({ ...args, onlyEtcd: args.rolledByCaller !== true }),
+      guard: guardOfMembers({ ...args, onlyEtcd: args.rolledByCaller !== true }, this),
       formerNames: { stage: "install", apply: "health" },
       stage: phase,
       apply: phase,

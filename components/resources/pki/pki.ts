@@ -52,7 +52,7 @@ export class Pki extends pulumi.ComponentResource {
   readonly apiserverEtcdClient: RenewedPair;
   /** Client certificate for etcdctl on the etcd hosts. */
   readonly etcdAdmin: KeyPair;
-  /** Client certificate with which workers create and revoke their join tokens and take Leases. */
+  /** Client certificate with which workers create and revoke their join tokens. */
   readonly joiner: KeyPair;
   /** kubeconfig of the cluster's administrator, through the endpoint. */
   readonly kubeconfig: pulumi.Output<string>;

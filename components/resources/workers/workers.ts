@@ -12,7 +12,6 @@ import { NODE_SCRIPTS } from "../node/scripts";
 import type { Pki } from "../pki/pki";
 import { guardOf } from "../change/lockOfUp";
 import { readyAfter, type StagedGroup } from "../change/rollingChange";
-import { PROFILES } from "../../spec/profiles";
 import type { ClusterSpec } from "../../spec/types";
 
 /** Arguments of {@link Workers}. */
@@ -52,7 +51,6 @@ export class Workers extends HostGroup {
           ...nodeVariables(cluster),
           ENDPOINT: `${cluster.endpoint.address}:${cluster.endpoint.port}`,
           LOCAL_PATH: cluster.storage.localPath.folder,
-          JOINS_AT_ONCE: joinsAtOnce(cluster),
         },
         files: {
           ...nodeFiles(cluster),
@@ -61,7 +59,7 @@ export class Workers extends HostGroup {
           "kubeadm-join.yaml": workerJoinConfig(cluster),
           "kubeadm-token.yaml": workerTokenConfig(cluster),
         },
-        shell: [...NODE_SCRIPTS, ...["lease", "worker"].map((file) => join(__dirname, `scripts/${file}.sh`))],
+        shell: [...NODE_SCRIPTS, join(__dirname, "scripts/worker.sh")],
       },
       this,
     );
@@ -70,9 +68,8 @@ export class Workers extends HostGroup {
       lost: cluster.lostHosts.filter(({ role }) => role === "worker"),
       privateKey: args.privateKey,
       script,
-      // The script limits how many join at the same time (scripts/lease.sh). Dependencies between the resources could do that
-      // too, but then each added or removed worker would change other workers in the state.
-      rollout: { order: "together" },
+      // 300 joins at once fail: https://github.com/kubernetes/kubeadm/issues/3181
+      rollout: { order: "together", atOnce: cluster.node.joinConcurrency },
       after: args.joinAfter,
       guard: guardOf(args),
       formerNames: { stage: "prepare", apply: "join" },
@@ -95,13 +92,4 @@ export class Workers extends HostGroup {
     this.ready = readyAfter(name, args, this.staged, this);
     this.registerOutputs();
   }
-}
-
-/**
- * Number of workers that may join at the same time; empty, for no limit, if the profile has no more workers than that. 300 joins at once fail.
- *
- * @see https://github.com/kubernetes/kubeadm/issues/3181
- */
-function joinsAtOnce({ profile, node }: ClusterSpec): string {
-  return PROFILES[profile].workers.max > node.joinConcurrency ? String(node.joinConcurrency) : "";
 }

@@ -81,7 +81,7 @@ describe("files of the API server", () => {
       assert.ok(namespaces.includes(name), name);
   });
 
-  it("allow the joiner to create and delete tokens, take Leases, admit removed nodes and ask for a node, and nothing else", () => {
+  it("allow the joiner to create and delete tokens, admit removed nodes and ask for a node, and nothing else", () => {
     const rules = BOOTSTRAP_OBJECTS.split("---\n")
       .map((text) => parse(text) as { metadata: { name: string; namespace?: string }; rules?: Rights[] })
       .filter(({ metadata: { name } }) => name === JOINER)
@@ -90,7 +90,7 @@ describe("files of the API server", () => {
       );
     assert.deepEqual(rules.sort(), [
       "all: get nodes",
-      "ha-kubernetes: get, list, create, update, delete leases",
+      "ha-kubernetes: get, delete leases",
       "ha-kubernetes: get, patch namespaces",
       "kube-system: create, delete secrets",
     ]);

@@ -133,11 +133,11 @@ describe("objects that steer the hosts, with a real API server", () => {
     as("operator", "delete node w1");
   });
 
-  it("let the joiner take a place to join and admit a removed host, and nothing else", () => {
+  it("let the joiner admit a removed host, and nothing else", () => {
     as("owner", CREATE, lease("removed-w2"));
     as("owner", `annotate namespace ha-kubernetes ${MARK}/w2=true example.com/note=kept`);
-    as(JOINER, CREATE, lease("join-2"));
-    refused(JOINER, CREATE, lease("removed-m3"));
+    as("owner", CREATE, lease("join-2"));
+    assert.throws(() => as(JOINER, CREATE, lease("removed-m3")), /forbidden/i);
     refused(JOINER, "-n ha-kubernetes delete lease join-2");
     refused(JOINER, `-n ha-kubernetes annotate namespace ha-kubernetes ${MARK}/m3=true`);
     refused(JOINER, "-n ha-kubernetes annotate namespace ha-kubernetes example.com/note-");

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { quorum } from "../../../components/spec/quorum";
 import { TestHost } from "../host/testHost";
 
 /**
@@ -30,7 +29,7 @@ const ETCD = `
 const CASES = [
   ["joins healthy members", "1234", "", "+4"],
   ["leaves a running member alone that the config lacks", "234", "", "+4"],
-  ["first removes a dead member that the config lacks", "124", "3", "-3 +4"],
+  ["leaves the dead member of another host to the plan", "124", "3", "stop"],
   ["does not join while a member of the config is down", "1234", "2", "stop"],
   ["removes no member while there is no quorum", "14", "23", "stop"],
 ] as const;
@@ -56,10 +55,4 @@ describe("a new member of etcd", () => {
         expected,
       );
     });
-
-  it("needs the same quorum as in TypeScript", async () => {
-    const counts = [0, 1, 2, 3, 4, 5, 6, 7];
-    await host.run({ phase: `for count in ${counts.join(" ")}; do quorum_of $count; done >/var/needed` });
-    assert.deepEqual(host.read("/var/needed").trim().split("\n").map(Number), counts.map(quorum));
-  });
 });

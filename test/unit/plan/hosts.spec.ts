@@ -53,6 +53,12 @@ describe("the plan for a change of hosts", () => {
       "cordon w1,w2; deleteClaims; drain w1; drain w2; bar w1; deleteNode w1; bar w2; deleteNode w2; note; reach w1,w2",
     ],
     [
+      "removes the dead member of a host that leaves before another member joins",
+      config("m1 m2 m3", "m1 m2 m4"),
+      running("m1 m2 !m3"),
+      `removeMember m3; join m4; await m4; ${leaves("m3")}; note; reach m3`,
+    ],
+    [
       "removes a lost control plane node before its replacement joins",
       config("m1 m2 m3", "m1 m2 !m3 m4"),
       running("m1 m2 !m3"),

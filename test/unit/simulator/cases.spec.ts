@@ -121,12 +121,46 @@ describe("faults that the simulator has found", () => {
     await simulate({ ...STACKED, workers: 1, apps: ["web"] }, events);
   });
 
-  it("names the way out for a state that is two minor versions old", async () => {
+  it("catches up with a state that is two minor versions old", async () => {
     const kinds = ["upgrade", "up", "upgrade", "upgrade", "up", "older state"] as const;
-    const story = await simulate(
-      STACKED,
-      kinds.map((is) => ({ is })),
-    );
-    assert.match(story.join("\n"), /get the newest state/);
+    assert.deepEqual(await refusalsOf(STACKED, ...kinds.map((is) => ({ is }))), []);
+  });
+
+  it("removes a dead member that has left the config before the other three restart", async () => {
+    const events: Event[] = [{ is: "dies", pick: "m4" }, { is: "remove", pick: "m4" }, { is: "etcd quota" }];
+    assert.ok(!(await refusalsOf({ ...STACKED, members: 4 }, ...events)).includes("gate"));
+  });
+
+  it("lets a control plane node join after a restore, if the only other one has to restart", async () => {
+    await simulate(EXTERNAL, [
+      { is: "upgrade" },
+      { is: "up", during: { is: "host dies", after: 4, pick: "e1" } },
+      { is: "maxPods" },
+      { is: "replace dead in place", pick: "m1" },
+      { is: "restore" },
+    ]);
+  });
+
+  it("lets no old control plane join while a worker's new kubelet has not reported", async () => {
+    const events: Event[] = [
+      { is: "upgrade" },
+      killed("up", "change_node w1: install"),
+      { is: "replace", pick: "m1" },
+    ];
+    assert.ok((await refusalsOf(EXTERNAL, ...events)).includes("control plane behind a kubelet"));
+  });
+
+  it("names the way out if another state has replaced all control plane nodes", async () => {
+    const colleague: Event = { is: "colleague", pick: 3 };
+    const refusals = await refusalsOf({ ...EXTERNAL, workers: 1 }, colleague, colleague);
+    assert.ok(refusals.includes("control plane of another state"));
+  });
+
+  it("names the way out for a host that another state has wiped, and a restore has admitted", async () => {
+    const refusals = await refusalsOf({ ...EXTERNAL, workers: 1 }, killed("restore", 0), {
+      is: "colleague",
+      pick: 3,
+    });
+    assert.ok(refusals.includes("wiped by another state"));
   });
 });

@@ -2,10 +2,11 @@
 import { disputedHosts, presentHosts } from "../../../components/plan/present";
 import { rebootStep } from "../../../components/plan/upkeep";
 import { namesIn } from "../../../components/plan/wanted";
-import { afterRestore } from "../../../components/steps/converge";
+import { afterRestore, prepareRejoin } from "../../../components/steps/converge";
 import { runSteps } from "../../../components/steps/run";
 import { ModelCluster } from "./cluster";
 import { reconcile } from "./controllers";
+import { joinEtcd } from "./hostScripts";
 import { ModelObserver } from "./observer";
 import type { Process } from "./process";
 import type { Stack } from "./up";
@@ -29,6 +30,22 @@ export async function reboot(process: Process, stack: Stack, pick: number) {
   const host = hosts[pick % hosts.length]!;
   if (!process.world.reach(host)) throw new Error(`${host.name} does not answer by ssh`);
   await runSteps(process.runOn(new ModelCluster(process, hosts), 0), [rebootStep(host, process.world)]);
+}
+
+/** ha/etcd/rejoin.ts */
+export async function rejoin(process: Process, stack: Stack, host: Entry) {
+  const { topology } = process.world;
+  const hosts = await hostsOfHa(process.world, stack);
+  const wanted = {
+    topology,
+    hosts,
+    lost: [],
+    unbuilt: [],
+    known: [],
+    versions: stack.state.outputs.settings,
+  };
+  await prepareRejoin({ ...process.runOn(new ModelCluster(process, hosts), 0), lock: undefined }, wanted);
+  await joinEtcd(process, host);
 }
 
 /** ha/restore. @param snapshot undefined: it only completes an interrupted restore */

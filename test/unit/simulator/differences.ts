@@ -9,8 +9,9 @@ export function differences(site: Site) {
   const hosts = active(stack.config);
   const { kubernetes } = stack.config.settings;
   // A node that another state has joined, but not yet noted, counts as somebody else's.
+  // So does one that a snapshot has from before its note.
   const nodes = world.objects.nodes.filter(
-    ({ name }) => !site.forked || noted.includes(name) || site.entry(name),
+    (node) => (!site.forked && world.isReady(node)) || noted.includes(node.name) || site.entry(node.name),
   );
   const found: string[] = [];
   const compare = (what: string, seen: readonly unknown[], wanted: readonly unknown[]) => {

@@ -4,15 +4,15 @@ import { login } from "./observer";
 import type { Process } from "./process";
 import { claimOf, minor, READS, type Entry, type EtcdMember, type Machine } from "./world";
 
-/** Phase `apply` of etcd/scripts/etcd.sh. @param peers the config's hosts of etcd */
-export async function applyEtcd(process: Process, host: Entry, peers: readonly Entry[]) {
+/** Phase `apply` of etcd/scripts/etcd.sh. */
+export async function applyEtcd(process: Process, host: Entry) {
   const { world } = process;
   const machine = login(world, host);
   const staged = machine.staged!;
   const hasLeft = world.members.some((one) => world.runs(one)) && !memberAt(process, host);
   if (machine.memberId === undefined || hasLeft) {
     machine.parts.etcd = staged;
-    await joinEtcd(process, host, peers);
+    await joinEtcd(process, host);
   }
   const member = world.memberOn(machine);
   // A member that is down gets the new settings, but not the new version.
@@ -25,7 +25,7 @@ export async function applyEtcd(process: Process, host: Entry, peers: readonly E
 }
 
 /** Phase `apply` of master.sh and worker.sh. The node gets its settings, and its control plane's version, from the cluster. */
-export async function applyNode(process: Process, host: Entry, peers: readonly Entry[]) {
+export async function applyNode(process: Process, host: Entry) {
   const { world } = process;
   const { objects } = world;
   const { name, role } = host;
@@ -56,7 +56,7 @@ export async function applyNode(process: Process, host: Entry, peers: readonly E
   });
   if (stacked) {
     machine.parts.etcd = objects.published;
-    await joinEtcd(process, host, peers);
+    await joinEtcd(process, host);
   }
   login(world, host);
   await process.change(`kubeadm join ${name}`, () => {
@@ -74,18 +74,13 @@ export async function applyNode(process: Process, host: Entry, peers: readonly E
 }
 
 /** cluster_join of etcd/scripts/join.sh; kubeadm does the same after stacked_make_room. */
-export async function joinEtcd(process: Process, host: Entry, peers: readonly Entry[]) {
+export async function joinEtcd(process: Process, host: Entry) {
   const { world } = process;
   const { name, address } = host;
   const machine = world.at(host);
   machine.memberId = undefined;
-  for (const member of world.members) {
-    const isDead =
-      !peers.some((peer) => peer.address === member.address) &&
-      !world.isHealthy(member) &&
-      world.hasQuorum(world.voters().filter((other) => other !== member));
-    if (member.address === address || isDead) await removeMember(process, member, member.address === address);
-  }
+  const old = memberAt(process, host);
+  if (old) await removeMember(process, old, true);
   if (!world.members.every((one) => world.isHealthy(one)))
     throw new Error(`${name}: etcd takes no new member. Next: ha health`);
   const member: EtcdMember = { id: `${world.next()}`, address, learner: true };

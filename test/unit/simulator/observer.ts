@@ -45,7 +45,10 @@ export class ModelObserver implements Observer {
       const machine = this.login(name);
       const staged = (machine.staged = this.script ?? machine.staged);
       const { etcd, "control-plane": api, node } = machine.parts;
-      if (!staged || !machine.built) throw new Error(`${name}: phase survey fails, as the host is not built`);
+      if (!staged || !machine.built)
+        throw new Error(
+          `${name} is not part of the cluster. Next: get the newest config and state; or write \`lost: true\` into its entry`,
+        );
       const parts = differing(machine, staged);
       return {
         name,

@@ -1,7 +1,6 @@
 /** An operator who does what an error's text advises, and nothing else. */
 import { namesIn } from "../../../components/plan/wanted";
-import { restore } from "./commands";
-import { joinEtcd } from "./hostScripts";
+import { rejoin, restore } from "./commands";
 import { Process } from "./process";
 import type { Site } from "./site";
 import { active, claimOf, minor, type Entry } from "./world";
@@ -35,6 +34,7 @@ const ADVICE: readonly Advice[] = [
   ],
   ["budget", /allow no eviction.*when these pods may go/, ({ world }) => (world.objects.minAvailable = 0)],
   ["hosts with an upgrade", /same edit as the upgrade: (.*?)\. .*write the old version again/, oldVersions],
+  ["hosts leave during an upgrade", /the upgrade: (.*?)\. Safe path: put their entries back/, putAllBack],
   ["join before publishing", /(\w+(?:, \w+)*) would join with \d.*without the new hosts/, withoutHosts],
   ["join with a later version", /this host would join it with.*write the cluster's version/, oldVersions],
   ["downgrade", /write (\d\S+) again/, writeAgain],
@@ -48,6 +48,8 @@ const ADVICE: readonly Advice[] = [
   ["dead host has left", /^(\w+).* can't be wiped.*put its entry back/, putBackOrStart],
   ["reinstalled", /(\w+) has another host key.*write the new key/, health],
   ["gate", /can't be taken out of service.*Next: ha health/, gate],
+  ["wiped by another state", /(\w+) is not part of the cluster.*or write `lost: true`/, giveUpOrNewest],
+  ["control plane of another state", /hosts can't be read.*get the newest config and state/, healthOrNewest],
   ["dead host", /start (the host|them)/, health],
   ["other failure", /ha health|ha etcd status/, health],
 ];
@@ -102,7 +104,7 @@ export async function health(site: Site) {
     const wasInterrupted = machine?.memberId === undefined;
     if (!hasEtcd || !(member ?? wasInterrupted) || world.runs(member) || !world.hasQuorum()) continue;
     const process = new Process(world, `ha etcd rejoin ${host.name}`);
-    await process.start(() => joinEtcd(process, host, peers));
+    await process.start(() => rejoin(process, site.stack, host));
   }
   return world.log.length > before;
 }
@@ -178,14 +180,24 @@ function oldVersions(site: Site, [names = ""]: string[]) {
 }
 
 function writeAgain(site: Site, [version = ""]: string[]) {
-  const isSkip =
-    version.startsWith("1") && minor(version) > minor(site.stack.state.outputs.settings.kubernetes) + 1;
-  if (isSkip) site.getNewestState();
   site.setVersion(version);
+}
+
+function giveUpOrNewest(site: Site, [name = ""]: string[]) {
+  if (site.canSpare(site.entries.get(name)!)) site.giveUp(name);
+  else site.getOtherState();
+}
+
+async function healthOrNewest(site: Site) {
+  if (!(await health(site)) && site.world.hasApi()) site.getOtherState();
 }
 
 function oneMinor(site: Site, [running = ""]: string[]) {
   site.setVersion(site.versionAfter(running, (version) => minor(version) > minor(running)));
+}
+
+function putAllBack(site: Site, [names = ""]: string[]) {
+  for (const name of names.split(", ")) if (site.entries.has(name)) site.putBack(name);
 }
 
 function withoutHosts(site: Site, [names = ""]: string[]) {

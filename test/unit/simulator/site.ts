@@ -26,6 +26,7 @@ export class Site {
   readonly entries = new Map<string, Entry>();
   /** The copy of the stack that has run `up` last, if it is not the operator's. */
   newest: Stack | undefined;
+  overtaken: Stack | undefined;
   /** Whether an `up` has run with a state that lacked another one's changes. */
   forked = false;
 
@@ -61,6 +62,12 @@ export class Site {
   getNewestState() {
     this.stack = this.newest ?? this.stack;
     this.newest = undefined;
+  }
+
+  /** Takes the copy that was the newest before the operator ran `up` with an older one. */
+  getOtherState() {
+    this.stack = this.newest ?? this.overtaken ?? this.stack;
+    this.newest = this.overtaken = undefined;
   }
 
   entry(name: string) {

@@ -4,7 +4,13 @@ import type { Edit } from "../../../components/plan/expected";
 import { refusalText } from "../../../components/plan/plan";
 import { isNode, namesIn, type Wanted } from "../../../components/plan/wanted";
 import type { Role } from "../../../components/spec/types";
-import { lookAhead, removeHosts, removeLostHosts, restartHosts } from "../../../components/steps/converge";
+import {
+  lookAhead,
+  prepareJoins,
+  removeHosts,
+  removeLostHosts,
+  restartHosts,
+} from "../../../components/steps/converge";
 import { ModelCluster, PUT_BACK } from "./cluster";
 import { applyEtcd, applyNode, wipe } from "./hostScripts";
 import { login, ModelObserver } from "./observer";
@@ -79,7 +85,7 @@ export function preview(world: World, { config, state }: Stack) {
 export async function up(process: Process, stack: Stack, selection?: Selection) {
   const { world } = process;
   const { config, state } = stack;
-  checkAgainstRecord(config.settings, state.outputs.settings);
+  checkAgainstRecord(config.settings, await caughtUp(world, stack));
   const look = await preview(world, stack);
   process.preview = look.lines.join("\n");
   world.log.push(...look.lines.map((line) => `  | ${line}`));
@@ -91,6 +97,7 @@ export async function up(process: Process, stack: Stack, selection?: Selection) 
   ];
   process.ownHosts = new Set(own.flatMap(({ name, address }) => [name, address]));
   const announced = announcementOf(look);
+  const stored = storedIn(state);
   await process.pass("begin");
 
   const hosts = active(config);
@@ -100,8 +107,8 @@ export async function up(process: Process, stack: Stack, selection?: Selection) 
   const hasHooks = selection?.flag !== "target";
   if (hasHooks) saveIds(stack, announced);
   for (const host of config.hosts) {
-    const stored = state.hosts[host.name];
-    if (stored && hasHooks) state.hosts[host.name] = { ...stored, host: { ...stored.host, lost: host.lost } };
+    const old = state.hosts[host.name];
+    if (old && hasHooks) state.hosts[host.name] = { ...old, host: { ...old.host, lost: host.lost } };
   }
   for (const host of chosen) await stage(process, stack, host);
   const lost = config.hosts.filter((host) => host.lost);
@@ -114,14 +121,16 @@ export async function up(process: Process, stack: Stack, selection?: Selection) 
       ...wantedOf(world, config),
       known,
       announced: announced.claims,
-      stored: storedIn(state),
+      stored,
     });
     state.removals[phase] = declared(world, config, phase);
     state.due = state.due.filter((one) => one !== phase);
   };
+  let prepared: Promise<void> | undefined;
+  const prepare = () => (prepared ??= prepareJoins(run, { ...wantedOf(world, config), stored }));
   for (const role of ROLES) {
     if (role === "master" && hasHooks && lost.some(isNode)) await removal("remove_lost", removeLostHosts);
-    for (const host of chosen) if (host.role === role) await apply(process, stack, host);
+    for (const host of chosen) if (host.role === role) await apply(process, stack, host, prepare);
   }
   if (selection) {
     if (hasHooks) throw new Error("hosts were left out of this run. Next: pulumi up without them");
@@ -136,7 +145,8 @@ export async function up(process: Process, stack: Stack, selection?: Selection) 
   if (roles.length > 0) {
     process.lock(hosts);
     const names = namesIn(hosts.filter(({ role }) => roles.some((one) => one === role)));
-    await restartHosts(run, { ...wantedOf(world, config), republish: roles.includes("master") }, names);
+    const goal = { ...wantedOf(world, config), known: announced.known, stored };
+    await restartHosts(run, { ...goal, republish: roles.includes("master") }, names);
     state.due = state.due.filter((one) => one.startsWith("remove"));
   }
   await removal("remove", removeHosts);
@@ -162,6 +172,16 @@ function editOf(before: Settings, now: Settings): Edit {
     ...(roomChanges ? (["kubelet"] as const) : []),
   ];
   return { changes: programs, programs, roomChanges, running: before, pauseChanges: false };
+}
+
+/** stack/runningVersion.ts */
+async function caughtUp(world: World, { config, state: { outputs } }: Stack): Promise<Settings> {
+  const recorded = minor(outputs.settings.kubernetes);
+  if (minor(config.settings.kubernetes) <= recorded + 1) return outputs.settings;
+  const { notes: { published } = {} } = await new ModelObserver(world, outputs.hosts).observe(["notes"]);
+  return published && minor(published) > recorded
+    ? { ...outputs.settings, kubernetes: published }
+    : outputs.settings;
 }
 
 /** spec/upgradePath.ts */
@@ -239,14 +259,14 @@ async function stage(process: Process, { config, state }: Stack, host: Entry) {
   await process.pass(`stage ${host.name}`);
 }
 
-async function apply(process: Process, { config, state }: Stack, host: Entry) {
+async function apply(process: Process, { config, state }: Stack, host: Entry, hook: () => Promise<void>) {
   const { world } = process;
   const stored = state.hosts[host.name]!;
   if (stored.applied === stored.staged) return;
   process.lock(active(config));
+  if (host.role === world.etcdRole) await hook();
   if (!login(world, host).staged) throw new Error(`${host.name}: phase apply fails, as nothing is staged`);
-  const peers = active(config).filter(({ role }) => role === world.etcdRole);
-  await (host.role === "etcd" ? applyEtcd : applyNode)(process, host, peers);
+  await (host.role === "etcd" ? applyEtcd : applyNode)(process, host);
   state.hosts[host.name] = { ...stored, applied: stored.staged };
 }
 

@@ -57,9 +57,8 @@ stacked_begin() {
   wait "$server" || true
 }
 
-# stacked_make_room: removes an older member of this master from etcd, such as that of a killed join, and dead ones of masters that have left the
-# config. With them etcd takes no new member.
+# stacked_make_room: removes an older member of this host from etcd, such as that of a killed join. Beside it etcd takes no new member.
 stacked_make_room() {
   [ -e "$PKI/apiserver-etcd-client.crt" ] || kubeadm init phase certs apiserver-etcd-client --config /etc/kubernetes/ha/init.yaml || return 1
-  cluster_answers_at "${param[others]}" && old_members_leave "${param[others]}"
+  cluster_answers_at "${param[others]}" && old_member_leaves
 }

@@ -2,7 +2,7 @@
 # shellcheck disable=SC2154
 set -euo pipefail
 
-# Makes this host's member of etcd, which has no data, a member of a living cluster. The role's script defines how its member is stopped and
+# Makes this host's member of etcd, which has no data, a member of a running cluster. The role's script defines how its member is stopped and
 # started, and who owns the data: member_stop, member_join, member_owner.
 
 readonly MEMBER_DATA=/var/lib/etcd
@@ -21,7 +21,7 @@ phase_rejoin() {
 # copied the data. ADDRESSES: all hosts that have a member by the config, separated by commas.
 cluster_join() {
   step "find members" retry 30 1 cluster_answers_at "$1" || die "no etcd member answers at $1" "most members are down" "ha etcd status"
-  step "add" retry 60 2 member_add "$1" || die "etcd takes no new member: $refusal" \
+  step "add" retry 60 2 member_add || die "etcd takes no new member: $refusal" \
     "another member is down, and a new one would cost the quorum" \
     "ha etcd status; repair that member, or write 'lost: true' into its host's entry; then pulumi up again"
   step "start" member_join "$(initial_cluster)"
@@ -34,28 +34,19 @@ member_gets_vote() {
     "its disk or the network is slow" "on the host: journalctl -u etcd -n 50; then pulumi up again"
 }
 
-# member_add ADDRESSES: adds this host's member.
+# member_add: adds this host's member.
 member_add() {
-  old_members_leave "$1" || return 1
+  old_member_leaves || return 1
   change_members add "{\"peerURLs\": [\"https://${param[address]}:2380\"], \"isLearner\": true}" || return 1
   members=$(member_list "$contact")
 }
 
-# old_members_leave ADDRESSES: removes an older member of this host, and dead ones on hosts that are not in ADDRESSES: etcd takes no new member
-# while one is dead.
-old_members_leave() {
-  local id address
+# old_member_leaves: removes an older member at this host's address. The plan has removed the dead members of other hosts.
+old_member_leaves() {
+  local id
   members=$(member_list "$contact") || return 1
-  while read -r id _ address _; do
-    if [ "$address" = "${param[address]}" ] || { [[ ",$1," != *",$address,"* ]] && member_is_dead "$id" "$address"; }; then
-      change_members remove "{\"ID\": \"$id\"}" || return 1
-    fi
-  done <<<"$members"
-}
-
-# member_is_dead ID ADDRESS: true if the member does not answer, although its peers have a quorum without it.
-member_is_dead() {
-  ! retry 5 1 member_healthy "$2" && quorum_without "$1" "$members"
+  id=$(awk -v address="${param[address]}" '$3 == address { print $1 }' <<<"$members")
+  [ -z "$id" ] || change_members remove "{\"ID\": \"$id\"}"
 }
 
 # member_promote: gives this host's member its vote, if it has none; fails while the member still copies the data.

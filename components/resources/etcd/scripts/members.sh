@@ -39,11 +39,6 @@ change_members() {
   return 1
 }
 
-# member_healthy ADDRESS: true if the member answers a read that a quorum has to confirm.
-member_healthy() {
-  etcd_call "$1" kv/range '{"key": "aGVhbHRo"}' >/dev/null
-}
-
 # member_may_go: ends with an error if this host's member has not left its cluster, and the cluster goes on.
 member_may_go() {
   ! member_is_needed || die "this host was not wiped, as its member still votes in etcd" \
@@ -59,15 +54,4 @@ member_is_needed() {
   answer=$(etcd_call 127.0.0.1 kv/range "{$note}" 2>/dev/null) ||
     answer=$(etcd_call 127.0.0.1 kv/range "{$note, \"serializable\": true}" 2>/dev/null) || return 1
   [[ $answer = *'"count"'* ]]
-}
-
-# quorum_without ID MEMBERS: true if more than half of the other voting members are healthy. MEMBERS: lines of member_list.
-quorum_without() {
-  local id address learner healthy=0 count=0
-  while read -r id _ address learner _; do
-    if [ "$id" = "$1" ] || [ "$learner" = true ]; then continue; fi
-    count=$((count + 1))
-    ! member_healthy "$address" || healthy=$((healthy + 1))
-  done <<<"$2"
-  [ "$healthy" -ge "$(quorum_of "$count")" ]
 }

@@ -41,14 +41,10 @@ node_kubectl() {
   kubectl --kubeconfig "$RUN/joiner.conf" --namespace ha-kubernetes "$@"
 }
 
-# worker_join: joins the cluster, when fewer than JOINS_AT_ONCE other workers do.
+# worker_join: joins the cluster.
 worker_join() {
-  if [ -n "$JOINS_AT_ONCE" ]; then
-    lease_take join "$JOINS_AT_ONCE"
-  fi
   kubeadm_attempts "kubeadm join" 240 3 "the API can't be reached at $ENDPOINT from here, or refuses the joiner's certificate" \
     "on the host: curl -k https://$ENDPOINT/readyz, and read $LOG_DIR/apply.log" worker_kubeadm_join
-  lease_end
 }
 
 # worker_kubeadm_join: creates a token for this join, joins, and revokes the token.
