@@ -24,6 +24,7 @@ trap 'rm -rf "$part"' EXIT
 # By tar, as the cp of macOS has no --parents.
 find components ha charts policies -type f \( -name '*.sh' -o -name '*.gotmpl' -o -name charts.txt -o -path '*/rules/*.yaml' \
   -o -name SHA256SUMS -o -name PulumiPolicy.yaml \) | tar -cf - -T - | tar -xf - -C "$part"
+node "$part/components/compat/oldPaths.js"
 # Pulumi compiles no TypeScript below node_modules.
 sed 's/"index\.ts"/"index.js"/' policies/package.json >"$part/policies/package.json"
 chmod 0755 "$part" "$part/ha/main.js"

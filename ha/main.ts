@@ -12,6 +12,7 @@ import { addHealth } from "./health/health";
 import { addInit } from "./init/init";
 import { addPlan } from "./plan/plan";
 import { addReboot } from "./reboot/reboot";
+import { addRebuild } from "./restore/rebuild";
 import { addRepair } from "./repair/repair";
 import { addRestore } from "./restore/restore";
 
@@ -42,6 +43,7 @@ addDrift(program);
 addEtcd(program);
 addBackup(program);
 addRestore(program);
+addRebuild(program);
 addRepair(program);
 addReboot(program);
 addAdopt(program);

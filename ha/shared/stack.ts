@@ -1,5 +1,3 @@
-import { spawn } from "node:child_process";
-import { text } from "node:stream/consumers";
 import type { Access } from "../../components/access";
 import { parseCluster } from "../../components/spec/parse";
 import { readRecord, type BuiltWith } from "../../components/spec/record/builtWith";
@@ -7,6 +5,7 @@ import type { ClusterSpec, HostSpec } from "../../components/spec/types";
 import { CLUSTER_KEY, fromPulumi, SHARED_KEY, withShared } from "../../components/stack/sharedSettings";
 import { configuredHosts, withConfiguredSsh } from "./configuredSsh";
 import { lastRelease } from "./lastRelease";
+import { pulumi } from "./pulumi";
 
 /** The outputs of a stack that the commands use. */
 export interface Outputs {
@@ -138,28 +137,6 @@ function selectionArgs({ stack, configFile }: StackSelection): string[] {
     ...(stack === undefined ? [] : ["--stack", stack]),
     ...(configFile === undefined ? [] : ["--config-file", configFile]),
   ];
-}
-
-/** Runs a pulumi command. @param input standard input, for secrets */
-async function pulumi(
-  args: string[],
-  input = "",
-): Promise<{ code: number | null; output: string; errors: string }> {
-  const child = spawn("pulumi", [...args, "--non-interactive"], { stdio: "pipe" });
-  child.stdin.on("error", () => undefined);
-  child.stdin.end(input);
-  const ended = new Promise<number | null>((resolve, reject) => {
-    child.on("error", reject);
-    child.on("close", resolve);
-  });
-  const [code, output, errors] = await Promise.all([
-    ended.catch((error: unknown) => {
-      throw new Error(`pulumi can't be started (${String(error)}). Next: install the Pulumi CLI`);
-    }),
-    text(child.stdout),
-    text(child.stderr),
-  ]);
-  return { code, output, errors };
 }
 
 /** The error of a failed pulumi command, with the next step. Pulumi can't ask for a passphrase, because `ha` runs it without a terminal. */

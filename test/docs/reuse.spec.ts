@@ -21,6 +21,9 @@ import { pages, read, ROOT } from "./markdown";
 /** A version within the range of the package's peer dependency, but not the one that the checkout has. */
 const OWN_RANDOM = "4.21.6";
 
+const TSC = join(ROOT, "node_modules", "typescript-native", "bin", "tsc");
+const TYPES = ["--typeRoots", join(ROOT, "node_modules", "@types"), "--types", "node"];
+
 const sha256 = (text: string): string => createHash("sha256").update(text).digest("hex");
 const packageIn = (project: string): string => join(project, "node_modules", "ha-kubernetes");
 const filesIn = (directory: string): string[] =>
@@ -79,6 +82,30 @@ describe("the package, installed outside the checkout", function () {
     const program =
       'require("ha-kubernetes/dist/components/spec/quorum").quorum(5) + require("ha-kubernetes/package.json").name';
     assert.equal(outside.run([process.execPath, "-p", program], projects.git), "3ha-kubernetes\n");
+  });
+
+  it("has the files of earlier releases under their old paths, with their types", () => {
+    const exportsByPath = {
+      "etcd/etcdCluster": "EtcdCluster",
+      "rolling/rollingChange": "RollingChange",
+      "deprecated/index": "survives",
+      network: "Network",
+    };
+    const project = join(projects.tarball, "oldPaths");
+    const lines = Object.entries(exportsByPath).map(
+      ([path, name]) =>
+        `import { ${name} } from "ha-kubernetes/dist/components/${path}"; console.log(${name} === entry.${name});`,
+    );
+    mkdirSync(project);
+    writeFileSync(
+      join(project, "index.ts"),
+      ['import * as entry from "ha-kubernetes";', ...lines].join("\n"),
+    );
+    outside.run(
+      [TSC, "index.ts", "--ignoreConfig", "--strict", "--skipLibCheck", "--module", "node16", ...TYPES],
+      project,
+    );
+    assert.equal(outside.run([process.execPath, "index.js"], project), "true\n".repeat(lines.length));
   });
 
   it("uses the program's own version of a Pulumi package", () => {
@@ -253,14 +280,12 @@ describe("the package, installed outside the checkout", function () {
   });
 
   it("has the types that the examples need", () => {
-    const types = ["--typeRoots", join(ROOT, "node_modules", "@types"), "--types", "node"];
-    const tsc = join(ROOT, "node_modules", "typescript-native", "bin", "tsc");
     for (const at of [
       join(projects.tarball, "cluster"),
       join(projects.tarball, "reuse"),
       join(projects.git, "services"),
     ])
-      outside.run([tsc, "-p", "tsconfig.json", ...types], at);
+      outside.run([TSC, "-p", "tsconfig.json", ...TYPES], at);
   });
 });
 

@@ -40,10 +40,7 @@ describe("the first master of a stacked cluster, before etcd has data", () => {
   it("asks the operator if the remote store has this cluster's snapshots", async () => {
     const { status, stderr } = await choose("ours");
     assert.equal(status, 70);
-    assert.match(
-      stderr,
-      /snapshots of this cluster, the newest ours, .* Next: on this host: echo ours >\/var/,
-    );
+    assert.match(stderr, /snapshots of this cluster, the newest ours, .* Next: ha rebuild ours /);
   });
 
   it("does not treat a remote store that is down as an empty one", async () => {

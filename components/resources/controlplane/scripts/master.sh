@@ -59,7 +59,7 @@ phase_apply() {
   step "labels" labels_service
   step "metrics" host_metrics
   step "backup" host_backup
-  rm -f "$BEGIN_WITH"
+  rm -f "$BEGIN_WITH" "$BEGIN_WITH.db"
 }
 
 # master_build: makes this host a control plane node. The first one fetches its remaining images while kubeadm waits for the control plane.

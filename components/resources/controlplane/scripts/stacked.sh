@@ -22,12 +22,12 @@ stacked_snapshot() {
   nothing) return ;;
   /*) snapshot=$wanted ;;
   ?*) snapshot=$("$BACKUP_PROGRAM" fetch "$wanted") || die "there is no snapshot $wanted" \
-    "a wrong name in $BEGIN_WITH" "on this host: $BACKUP_PROGRAM list" ;;
+    "ha rebuild got a wrong name" "find the name on this host: $BACKUP_PROGRAM list; then ha rebuild NAME" ;;
   *)
     newest=$(saved_before)
     [ -z "$newest" ] || die "the remote store holds snapshots of this cluster, the newest $newest, but no control plane node has its data" \
       "all control plane nodes were reinstalled" \
-      "on this host: echo $newest >$BEGIN_WITH (or 'echo nothing', for an empty cluster), then pulumi up again"
+      "ha rebuild $newest (or, for an empty cluster: ha rebuild --empty), then pulumi up again"
     return
     ;;
   esac

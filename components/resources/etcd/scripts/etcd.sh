@@ -167,7 +167,7 @@ etcd_has_its_data() {
   fi
   die "etcd's data is gone from this host${newest:+, and the remote store holds snapshots of this cluster, the newest $newest}" \
     "the host was reinstalled, or has another disk" \
-    "if the other members still run: ha etcd rejoin ${param[host]}; if most lost their data: ha restore; for an empty cluster: echo nothing >$BEGIN_WITH on every etcd host; then pulumi up again"
+    "if the other members still run: ha etcd rejoin ${param[host]}; if most lost their data: ha restore; for an empty cluster: ha rebuild --empty; then pulumi up again"
 }
 
 # etcd_start: starts the member if it does not run. It does not wait for the end of the start, which needs the other members.

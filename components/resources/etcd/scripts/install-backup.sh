@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# shellcheck disable=SC2154
+# shellcheck disable=SC2034,SC2154
 set -euo pipefail
 
 readonly BACKUP_PROGRAM=/usr/local/sbin/ha-kubernetes-etcd-backup
-# File that an operator writes after the loss of all hosts with etcd. "nothing": build an empty cluster, although the remote store has snapshots
+# File that `ha rebuild` writes after the loss of all hosts with etcd. "nothing": build an empty cluster, although the remote store has snapshots
 # of this one. On a master also the name or path of the snapshot from which to build the cluster.
 readonly BEGIN_WITH=$STATE_DIR/begin-with
 
@@ -49,7 +49,7 @@ saved_before() {
   [ -n "$BACKUP_STORE" ] || return 0
   error=$LOG_DIR/newest-copy
   newest=$("$BACKUP_PROGRAM" newest 2>"$error") || die "the remote store can't be asked whether this cluster had data before: $(cat "$error")" \
-    "it is down, or etcd.backup is wrong" "repair it, then pulumi up again; or, for a new cluster, on this host: echo nothing >$BEGIN_WITH"
+    "it is down, or etcd.backup is wrong" "repair it, then pulumi up again; or, for a new cluster: ha rebuild --empty"
   echo "$newest"
 }
 
