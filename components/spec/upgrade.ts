@@ -18,7 +18,7 @@ export const upgradeSchema = z
       .optional()
       .meta(
         about(
-          "Time for the pods of a node to end in an upgrade or a change of settings; removals and `ha reboot` use the default.",
+          "Time for the pods of a node to end when `pulumi up` drains it; `ha reboot` uses the default.",
           "300",
         ),
       ),

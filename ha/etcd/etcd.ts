@@ -55,18 +55,18 @@ export function addEtcd(program: Command): void {
         "\n\nExample:\n  $ ha etcd rejoin e2",
     )
     .action((host: string, _, command: Command) =>
-      run(command, (members, options, progress) => rejoin(host, members, options, progress)),
+      run(command, (...call) => rejoin(host, ...call)),
     );
 }
 
-type Work = (members: QueriedMember[], options: Options, progress: Progress) => Promise<void>;
+type Work = (members: QueriedMember[], options: Options, progress: Progress, hosts: Hosts) => Promise<void>;
 
 async function run(command: Command, work: Work): Promise<void> {
   const options = command.optsWithGlobals<Options>();
   await withHosts(options, async (hosts, progress) => {
     const query = async (): Promise<void> => {
       const members = await progress.stage("query the etcd members", () => queryMembers(hosts));
-      await work(members, options, progress);
+      await work(members, options, progress, hosts);
     };
     const stopsMembers =
       !options.dryRun && (options.fix === true || ["defrag", "rejoin"].includes(command.name()));

@@ -1,6 +1,8 @@
 import { confirm } from "../shared/confirm";
 import type { QueriedMember } from "./member";
 import { runPhase } from "../../components/host/phases";
+import { prepareRejoin } from "../../components/steps/converge";
+import { runOf, wantedOf, type Hosts } from "../shared/hosts";
 import type { Progress } from "../shared/progress";
 import { quorum } from "../../components/spec/quorum";
 
@@ -13,6 +15,7 @@ export async function rejoin(
   members: readonly QueriedMember[],
   { yes, dryRun }: { readonly yes?: true; readonly dryRun?: true },
   progress: Progress,
+  hosts: Hosts,
 ): Promise<void> {
   const damaged = choose(name, members);
   if (isHealthy(damaged)) return progress.say(`the member on ${name} is healthy, so nothing was changed`);
@@ -27,6 +30,7 @@ export async function rejoin(
   process.exitCode = 2;
   const peers = members.map(({ remote }) => remote.host.address).join(",");
   try {
+    await prepareRejoin(runOf(hosts, `ha etcd rejoin ${name}`, progress), wantedOf(hosts));
     await progress.stage(`etcd's data on ${name} deleted, and copied from the other members`, () =>
       runPhase(damaged.remote, "rejoin", { peers }),
     );
