@@ -22,12 +22,12 @@ stacked_snapshot() {
   nothing) return ;;
   /*) snapshot=$wanted ;;
   ?*) snapshot=$("$BACKUP_PROGRAM" fetch "$wanted") || die "there is no snapshot $wanted" \
-    "a wrong name in $BEGIN_WITH" "on this host: $BACKUP_PROGRAM list" ;;
+    "ha rebuild got a wrong name" "find the name on this host: $BACKUP_PROGRAM list; then ha rebuild NAME" ;;
   *)
     newest=$(saved_before)
     [ -z "$newest" ] || die "the remote store holds snapshots of this cluster, the newest $newest, but no control plane node has its data" \
       "all control plane nodes were reinstalled" \
-      "on this host: echo $newest >$BEGIN_WITH (or 'echo nothing', for an empty cluster), then pulumi up again"
+      "ha rebuild $newest (or, for an empty cluster: ha rebuild --empty), then pulumi up again"
     return
     ;;
   esac
@@ -57,9 +57,8 @@ stacked_begin() {
   wait "$server" || true
 }
 
-# stacked_make_room: removes an older member of this master from etcd, such as that of a killed join, and dead ones of masters that have left the
-# config. With them etcd takes no new member.
+# stacked_make_room: removes an older member of this host from etcd, such as that of a killed join. Beside it etcd takes no new member.
 stacked_make_room() {
   [ -e "$PKI/apiserver-etcd-client.crt" ] || kubeadm init phase certs apiserver-etcd-client --config /etc/kubernetes/ha/init.yaml || return 1
-  cluster_answers_at "${param[others]}" && old_members_leave "${param[others]}"
+  cluster_answers_at "${param[others]}" && old_member_leaves
 }
