@@ -34,7 +34,9 @@ const opaque = (description: string): Property => ({ $ref: "pulumi.json#/Any", d
 
 const PASSWORDS = {
   grafanaPassword: text("Password of Grafana's user `admin`; secret, absent without Grafana."),
-  backupRepositoryPassword: text("Password that encrypts the backups of volumes; secret, absent without backup."),
+  backupRepositoryPassword: text(
+    "Password that encrypts the backups of volumes; secret, absent without backup.",
+  ),
 };
 
 const CLUSTER_OUTPUTS: Record<keyof ClusterOutputs | "clusterId", Property> = {
@@ -75,7 +77,8 @@ export function packageSchema(): PackageSchema {
     inputProperties: {
       services: {
         ...types.add("Services", servicesSchema),
-        description: "The add-ons. The secrets that they name are the keys `ha-kubernetes:NAME` of the stack's config.",
+        description:
+          "The add-ons. The secrets that they name are the keys `ha-kubernetes:NAME` of the stack's config.",
       },
     },
     requiredInputs: ["services"],
@@ -89,6 +92,11 @@ export function packageSchema(): PackageSchema {
     license: "Apache-2.0",
     resources: { [CLUSTER]: cluster, [ADD_ONS]: addOns },
     types: types.all,
-    language: { go: versioned, nodejs: versioned, python: versioned },
+    language: {
+      go: versioned,
+      nodejs: versioned,
+      // From a git URL, Pulumi would put the repository's owner into the name that programs import.
+      python: { ...versioned, packageName: "pulumi_ha_kubernetes" },
+    },
   };
 }

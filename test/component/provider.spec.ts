@@ -96,7 +96,11 @@ describe("the provider", () => {
     before?: StackOutputs,
   ): Promise<{ run: Run; state: Record<string, unknown> }> {
     let state: Record<string, unknown> = {};
-    const run = await record(async () => ({ state } = await construct("own", type, inputs, {})), false, before);
+    const run = await record(
+      async () => ({ state } = await construct("own", type, inputs, {})),
+      false,
+      before,
+    );
     return { run, state };
   }
 

@@ -155,6 +155,12 @@ describe("the package, installed outside the checkout", function () {
           assert(existsSync(join(packageIn(projects[way]), file)), file);
       });
 
+      it("has the plugin for other languages", () => {
+        const plugin = join(packageIn(projects[way]), "provider");
+        assert(existsSync(join(plugin, "PulumiPlugin.yaml")));
+        assert.equal(require.resolve(plugin), join(packageIn(projects[way]), "dist", "provider", "main.js"));
+      });
+
       it("has a policy pack that serves every rule", async () => {
         const served = await policiesOf(join(packageIn(projects[way]), "dist", "policies"));
         assert.deepEqual(served, ["plan", ...RULES.map(({ name }) => name)]);
