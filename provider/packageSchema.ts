@@ -24,6 +24,7 @@ export interface PackageSchema {
   readonly license: string;
   readonly resources: Readonly<Record<string, Component>>;
   readonly types: Readonly<Record<string, NamedType>>;
+  readonly meta: object;
   readonly language: object;
 }
 
@@ -92,6 +93,8 @@ export function packageSchema(): PackageSchema {
     license: "Apache-2.0",
     resources: { [CLUSTER]: cluster, [ADD_ONS]: addOns },
     types: types.all,
+    // As `package add` sets it. Without it, `package gen-sdk` writes Go imports that keep the hyphen of the name, and lead nowhere.
+    meta: { supportPack: true },
     language: {
       go: versioned,
       nodejs: versioned,

@@ -88,7 +88,7 @@ describe("the provider", () => {
       change(config);
     });
   const value = (output: unknown): Promise<unknown> =>
-    new Promise((resolve) => pulumi.output(output).apply(resolve));
+    new Promise((resolve) => (output as pulumi.Output<unknown>).apply(resolve));
 
   async function constructed(
     type: string,
