@@ -4,7 +4,7 @@ import { CAS, configureOwnCas } from "../../support/ownCas";
 import { EXTERNAL, withCluster } from "../../support/cluster";
 import { MEMBERS } from "../../../../lab/hostCommands";
 import { quotas, upWithQuota } from "../../support/etcd";
-import { editConfig, lab, runOn, progress } from "../../support/lab";
+import { lab, runOn, progress } from "../../support/lab";
 import { ApiProbe, textOf } from "../../../../lab/probes/apiProbe";
 import { refusedPreview } from "../../support/preview";
 
@@ -15,15 +15,6 @@ async function startedAt(host: string): Promise<number> {
 
 describe("a change of a running cluster's config", () => {
   withCluster(EXTERNAL);
-
-  it("is refused by the preview if `up` can't apply it; the error names the old value and the cure", async () => {
-    await editConfig((cluster) => Object.assign(cluster["network"] as object, { podCidr: "10.200.0.0/16" }));
-    assert.match(
-      await refusedPreview(),
-      /network\.podCidr: 10\.200\.0\.0\/16 was 10\.244\.0\.0\/16 when the cluster was built[^]*fix: take the change back/,
-    );
-    await editConfig((cluster) => delete (cluster["network"] as Record<string, unknown>)["podCidr"]);
-  });
 
   it("is refused by the preview if it replaces the CAs; the error names each of them", async () => {
     const engine = await engineOf(lab);

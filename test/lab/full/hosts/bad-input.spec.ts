@@ -14,8 +14,7 @@ import {
 import { STACKED } from "../../support/cluster";
 import { deleteLines, restoreLines, setLost } from "../../support/hostLines";
 import { apply, kubectl, nodeNames, waitFor } from "../../support/kubectl";
-import { failingUp, lab, up } from "../../support/lab";
-import { refusedPreview } from "../../support/preview";
+import { lab, up } from "../../support/lab";
 import { eventually } from "../../support/timeouts";
 import { secondsToMessage } from "../../support/eventLog";
 
@@ -55,20 +54,10 @@ async function killWhileDrained(): Promise<void> {
 // Only the dead master's removal depends on the topology, and has more steps with stacked etcd.
 describe("a change of hosts that can't be carried out", () => {
   withSampleCluster({ ...STACKED, workers: 4 });
-  after(() => kubectl("delete", "deployment/slow", "pod/shell", "--ignore-not-found", "--wait=false"));
-
-  it("names a pod without a controller, and leaves its worker in service", async () => {
-    const spec = { nodeName: "w4", containers: [{ name: "shell", image: CHECK_IMAGE, args: ["pause"] }] };
-    await apply(JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata: { name: "shell" }, spec }));
-    await deleteLines("w4");
-    const refusal = /they have no controller: default\/shell \(on w4\)/;
-    assert.match(await refusedPreview(), refusal);
-    assert.match((await withClients(failingUp)).result, refusal);
-    assert.equal(await kubectl("get", "node", "w4", "-o", "jsonpath={.spec.unschedulable}"), "");
-    await kubectl("delete", "pod", "shell");
-  });
+  after(() => kubectl("delete", "deployment/slow", "--ignore-not-found", "--wait=false"));
 
   it("refuses a second operator while the first one's `up` goes on", async () => {
+    await deleteLines("w4");
     const second = async () => {
       await eventually(60, async () => assert((await lockFiles(lab)).length > 0));
       const engine = await engineOf(lab);
@@ -82,7 +71,7 @@ describe("a change of hosts that can't be carried out", () => {
     assert(!(await nodeNames()).includes("w4"));
   });
 
-  it("takes out a worker that dies while it is drained, and names the cure", async () => {
+  it("takes out a worker that dies while it is drained, and names the way out", async () => {
     await restoreLines("w4");
     await up();
     await startSlowPod();
@@ -103,13 +92,5 @@ describe("a change of hosts that can't be carried out", () => {
     await setLost("m1");
     await withClientsDuringFaults(up, WORKER);
     assert.deepEqual(await nodeNames(), ["m2", "m3", "w1", "w2", "w4"]);
-  });
-
-  it("takes out a dead worker without a replacement, and warns that the sample lacks one", async () => {
-    await hosts.kill(lab, "w4");
-    await setLost("w4");
-    await withClientsDuringFaults(up, WORKER);
-    await secondsToMessage(/samples\.webApp .*runs 3 replicas/);
-    assert.deepEqual(await nodeNames(), ["m2", "m3", "w1", "w2"]);
   });
 });

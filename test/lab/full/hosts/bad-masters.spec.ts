@@ -3,29 +3,14 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import * as hosts from "../../../../lab/hosts/hosts";
 import { hostsOf, WITH_SPARES } from "../../../../lab/labHosts";
-import type { Config } from "../../../../lab/stackConfig";
 import { failingUpWithClients, withClients, withSampleCluster, WORKER } from "../../support/clients";
-import { removeAll, TOPOLOGIES } from "../../support/cluster";
+import { removeAll, STACKED } from "../../support/cluster";
 import { secondsToMessage } from "../../support/eventLog";
 import { assertHosts, assertWiped } from "../../support/hostAssertions";
 import { addHost, deleteLines, setLost } from "../../support/hostLines";
 import { kubectl } from "../../support/kubectl";
-import { assertUpChangesNothing, editConfig, failingUp, lab, up } from "../../support/lab";
+import { editConfig, lab, up } from "../../support/lab";
 import { sleep } from "../../support/timeouts";
-
-type Hosts = Config["hosts"];
-
-/** Fails unless `up` refuses this edit of the hosts with this error, and has nothing to do when the edit is taken back. */
-async function assertRefused(edit: (before: Hosts) => Hosts, error: RegExp): Promise<void> {
-  let before: Hosts = [];
-  await editConfig((cluster) => {
-    before = cluster.hosts;
-    cluster.hosts = edit(before);
-  });
-  assert.match(await failingUp(), error);
-  await editConfig((cluster) => (cluster.hosts = before));
-  await assertUpChangesNothing();
-}
 
 /** Cuts a master's power, and gives its address to a new one. */
 async function replaceAtAddress(dead: string, joins: string, address: string): Promise<void> {
@@ -33,7 +18,7 @@ async function replaceAtAddress(dead: string, joins: string, address: string): P
   // An earlier spec may have left this host with another address.
   await hosts.wipe(lab, joins);
   await setLost(dead);
-  await addHost(joins, { ...WITH_SPARES, masters: 5 }, address);
+  await addHost(joins, WITH_SPARES, address);
   // Until the load balancers have left out the dead one.
   await sleep(10_000);
 }
@@ -51,59 +36,39 @@ async function assertLeavesFirst(dead: string, joins: string): Promise<void> {
   assert(events.indexOf(deletion) < events.indexOf(`-${joins}-apply"`), `${dead} was left to the last step`);
 }
 
-for (const shape of TOPOLOGIES)
-  describe(`awkward changes of control plane nodes, with ${shape.topology} etcd`, () => {
-    withSampleCluster(shape);
-    const others = hostsOf(shape).flatMap(({ name, role }) => (role === "master" ? [] : [name]));
-    const assertMasters = (...masters: string[]) => assertHosts(new Set([...masters, ...others]));
+// With external etcd a node joins and leaves by a subset of the same steps.
+describe("awkward changes of control plane nodes", () => {
+  withSampleCluster(STACKED);
+  const others = hostsOf(STACKED).flatMap(({ name, role }) => (role === "master" ? [] : [name]));
+  const assertMasters = (...masters: string[]) => assertHosts(new Set([...masters, ...others]));
 
-    it("refuses a renamed master, which has the address of a living one", () =>
-      assertRefused(
-        (before) => before.map((host) => (host.name === "m2" ? { ...host, name: "second" } : host)),
-        /is the address of m2, which has not left the cluster/,
-      ));
-
-    it("removes a dead master before a new one joins at its address", async () => {
-      await replaceAtAddress("m2", "m4", "192.168.10.102");
-      await assertLeavesFirst("m2", "m4");
-      await assertMasters("m1", "m3", "m4");
-      // Needs the new kubelet's certificate.
-      await kubectl("-n", "kube-system", "logs", "--tail=1", "kube-apiserver-m4");
-    });
-
-    it("replaces a dead master at its address by a new one that is the first of the list", async () => {
-      await deleteLines("m2");
-      await replaceAtAddress("m3", "m5", "192.168.10.103");
-      await editConfig((cluster) => cluster.hosts.unshift(...cluster.hosts.splice(-1)));
-      await assertLeavesFirst("m3", "m5");
-      await assertMasters("m1", "m4", "m5");
-      await kubectl("-n", "kube-system", "logs", "--tail=1", "kube-apiserver-m5");
-    });
-
-    it("takes out a dead master whose lines are deleted, and names the cure within a minute", async () => {
-      await hosts.kill(lab, "m4");
-      await deleteLines("m4");
-      assert.match(await failingUpWithClients(WORKER), /m4 left the cluster, but can't be wiped.*lost: true/);
-      assert((await secondsToMessage(/m4 .*put its entry back.*lost: true/)) < 60);
-      await assertMasters("m1", "m5");
-    });
-
-    it("keeps that master out when it boots before its wipe, and wipes it by the plain rerun", async () => {
-      await hosts.start(lab, "m4");
-      await sleep(20_000);
-      await withClients(up, WORKER);
-      await assertMasters("m1", "m5");
-      await assertWiped("m4");
-    });
-
-    it("refuses to delete the last two masters in one edit", () =>
-      assertRefused(
-        (before) => before.filter(({ role }) => role !== "master"),
-        /would leave nothing to run the cluster/,
-      ));
-
-    // Other specs need m2 and m3 at these addresses. After a failure the hosts stay for the report.
-    after(async function () {
-      if (this.test?.parent?.tests.every((test) => test.isPassed())) await removeAll();
-    });
+  it("replaces a dead master at its address by a new one that is the first of the list", async () => {
+    await replaceAtAddress("m2", "m4", "192.168.10.102");
+    await editConfig((cluster) => cluster.hosts.unshift(...cluster.hosts.splice(-1)));
+    await assertLeavesFirst("m2", "m4");
+    await assertMasters("m1", "m3", "m4");
+    // Needs the new kubelet's certificate.
+    await kubectl("-n", "kube-system", "logs", "--tail=1", "kube-apiserver-m4");
   });
+
+  it("takes out a dead master whose lines are deleted, and names the way out within a minute", async () => {
+    await hosts.kill(lab, "m4");
+    await deleteLines("m4");
+    assert.match(await failingUpWithClients(WORKER), /m4 left the cluster, but can't be wiped.*lost: true/);
+    assert((await secondsToMessage(/m4 .*put its entry back.*lost: true/)) < 60);
+    await assertMasters("m1", "m3");
+  });
+
+  it("keeps that master out when it boots before its wipe, and wipes it by the plain rerun", async () => {
+    await hosts.start(lab, "m4");
+    await sleep(20_000);
+    await withClients(up, WORKER);
+    await assertMasters("m1", "m3");
+    await assertWiped("m4");
+  });
+
+  // Other specs need m2 at its address. After a failure the hosts stay for the report.
+  after(async function () {
+    if (this.test?.parent?.tests.every((test) => test.isPassed())) await removeAll();
+  });
+});

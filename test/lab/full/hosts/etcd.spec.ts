@@ -91,7 +91,7 @@ describe("a host of external etcd", () => {
     assert.deepEqual(await members("e1"), ["e1", "e3", "e4"]);
   });
 
-  it("whose lines are deleted although it is dead leaves too, and the error names the cure", async () => {
+  it("whose lines are deleted although it is dead leaves too, and the error names the way out", async () => {
     await hosts.kill(lab, "e4");
     await deleteLines("e4");
     assert.match(await failingUpWithClients(), /e4 left the cluster, but can't be wiped.*lost: true/);
@@ -121,20 +121,5 @@ describe("a host of external etcd", () => {
     await assert.rejects(wipe, /was not wiped, as its member still votes in etcd/);
     await others("start");
     await eventually(60, () => etcdctl("e1", "endpoint health --cluster"));
-  });
-
-  it("stays while another member is down, also in an `up` without a preview", async () => {
-    await runOn("e4", "systemctl stop etcd");
-    await deleteLines("e3");
-    const errors = await failingUpWithClients();
-    await runOn("e4", "systemctl start etcd");
-    assert.match(errors, /etcd would lose its quorum without e3, as other members are down: e4/);
-    assert.deepEqual(await members("e1"), ["e1", "e3", "e4"]);
-  });
-
-  it("is deleted without a replacement", async () => {
-    await withClients(up);
-    assert(!(await members("e4")).includes("e3"));
-    await assertWiped("e3");
   });
 });

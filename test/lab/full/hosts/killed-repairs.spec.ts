@@ -9,10 +9,13 @@ import { SEED } from "../../support/killPoints";
 import { lab, progress } from "../../support/lab";
 import { reinstall } from "../../support/reinstall";
 
-/** Topologies, each with a host that is reinstalled, and with the replacements of hosts that die. */
+/**
+ * Topologies, each with a host that is reinstalled, and with the replacements of hosts that die. A dead node leaves by the plan's steps, which the
+ * simulator interrupts at each point, and its replacement joins as in random-kills.spec.ts.
+ */
 const TOPOLOGIES: { shape: Shape; reinstalled: string; replacements: Record<string, string> }[] = [
-  { shape: EXTERNAL, reinstalled: "e3", replacements: { e1: "e4", w1: "w4" } },
-  { shape: STACKED, reinstalled: "m3", replacements: { m2: "m4", lb2: "lb3" } },
+  { shape: EXTERNAL, reinstalled: "e3", replacements: { e1: "e4" } },
+  { shape: STACKED, reinstalled: "m3", replacements: { lb2: "lb3" } },
 ];
 
 for (const { shape, reinstalled, replacements } of TOPOLOGIES)
@@ -24,7 +27,7 @@ for (const { shape, reinstalled, replacements } of TOPOLOGIES)
 
     async function repair(dead: string, joins: string): Promise<void> {
       const seed = `${SEED}/${dead}`;
-      // A member of etcd or a load balancer is built within seconds. A node takes longer, and waits until the dead one has left.
+      // A member of etcd or a load balancer is built within seconds. A node takes longer.
       const seconds = /^[mw]/.test(dead) ? 40 : 12;
       total += await disturbAndFinish({ seed, changing: [dead, joins], victims: [joins], seconds });
       inConfig.delete(dead);

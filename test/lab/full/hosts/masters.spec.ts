@@ -65,17 +65,12 @@ describe("a control plane node, with stacked etcd", () => {
   });
 });
 
-// Without a member of etcd a node joins and leaves by a subset of the same steps, so each is shown once, and without the other.
+// Without a member of etcd a node joins and leaves by a subset of the same steps.
 describe("a control plane node, with external etcd", () => {
   withSampleCluster(EXTERNAL);
 
-  it("is added while none leaves", async () => {
+  it("is exchanged, although it is the first of the list", async () => {
     await addHost("m4", { ...EXTERNAL, masters: 4 });
-    await withClients(up, WORKER);
-    await assertMasters("m1", "m2", "m3", "m4");
-  });
-
-  it("is deleted, although it is the first of the list", async () => {
     await deleteLines("m1");
     await withClients(up, WORKER);
     await assertMasters("m2", "m3", "m4");

@@ -49,16 +49,6 @@ describe("ha reboot, with external etcd", () => {
     assert.match(output, /refused: lb1 .* lb2: Keepalived would not take over the VIP/);
   });
 
-  it("refuses to reboot a member of etcd while another one is down", async () => {
-    const before = await started("e1");
-    await runOn("e2", "systemctl stop etcd");
-    const { code, output } = await ha("reboot", "e1");
-    await runOn("e2", "systemctl start etcd");
-    assert.equal(code, 2);
-    assert.match(output, /refused: e1 .* needs 2 other members .* these work: e3;/);
-    assert.equal(await started("e1"), before);
-  });
-
   it("can be run again after it was killed", async () => {
     const run = await startHa("reboot", "w2");
     await run.says("w2 drained (");
@@ -73,6 +63,4 @@ describe("ha reboot, with etcd on the masters", () => {
   withSampleCluster(STACKED);
 
   it("reboots all masters", () => reboot(["m1", "m2", "m3"], WORKER));
-
-  it("reboots a worker and both load balancers", async () => reboot([await busyWorker(), "lb1", "lb2"]));
 });

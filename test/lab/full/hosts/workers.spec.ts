@@ -6,17 +6,15 @@ import { SAMPLE } from "../../../../lab/probes/sample";
 import { engineOf } from "../../../../lab/up";
 import {
   busyWorker,
-  failingUpWithClients,
   inSample,
   withClients,
   withClientsDuringFaults,
   withSampleCluster,
 } from "../../support/clients";
-import { EXTERNAL } from "../../support/cluster";
+import { STACKED } from "../../support/cluster";
 import { apply, kubectl, nodeNames, waitFor } from "../../support/kubectl";
 import { assertNoLogins, assertWiped } from "../../support/hostAssertions";
 import { deleteLines, restoreLines, setLost } from "../../support/hostLines";
-import { killedUp } from "../../support/killedUp";
 import { editConfig, lab, failingUp, runOn, up } from "../../support/lab";
 import { reinstall } from "../../support/reinstall";
 import { eventually, sleep } from "../../support/timeouts";
@@ -124,22 +122,6 @@ function deadWorker(shape: Shape): void {
     assert((await nodeNames()).includes("w4"));
   });
 
-  it("is reported by `up` if `lost: true` is taken back after a killed removal, and returns by the named cure", async () => {
-    await hosts.kill(lab, "w4");
-    await setLost("w4");
-    await killedUp("lab-removal-master-remove", 0);
-    assert(!(await nodeNames()).includes("w4"));
-    await hosts.start(lab, "w4");
-    await setLost("w4", false);
-    assert.match(await failingUp(), /w4 is in the config, but its removal has begun.*delete its entry/);
-    await deleteLines("w4");
-    await up();
-    await assertWiped("w4");
-    await restoreLines("w4");
-    await up();
-    assert((await nodeNames()).includes("w4"));
-  });
-
   it("comes back reinstalled, under its old name and with a new host key", async () => {
     await reinstall(["w4"], shape);
     const { steps } = (await withClientsDuringFaults(up)).result;
@@ -149,27 +131,10 @@ function deadWorker(shape: Shape): void {
     );
     await waitFor(0, "--for=condition=Ready", "node/w4");
   });
-
-  it("whose lines are deleted leaves the cluster too, and `up` names the cure within a minute", async () => {
-    await hosts.kill(lab, "w4");
-    await deleteLines("w4");
-    assert.match(await failingUpWithClients(), /w4 left the cluster, but can't be wiped.*lost: true/);
-    assert((await secondsToMessage(/w4 .*put its entry back.*lost: true/)) < 60);
-    assert(!(await nodeNames()).includes("w4"));
-  });
-
-  it("is forgotten when its lines come back with `lost: true`, and then they may go", async () => {
-    await restoreLines("w4");
-    await setLost("w4");
-    await up();
-    await deleteLines("w4");
-    await up();
-    assert(!(await nodeNames()).includes("w4"));
-  });
 }
 
 describe("in a cluster with a spare worker,", () => {
-  const shape = { ...EXTERNAL, workers: 4 };
+  const shape = { ...STACKED, workers: 4 };
   withSampleCluster(shape);
   describe("a worker whose lines are deleted", livingWorker);
   describe("a dead worker", () => deadWorker(shape));

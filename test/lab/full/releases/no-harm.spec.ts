@@ -8,7 +8,7 @@ import { keepsTheLastReplica } from "../../support/noHarm/lastReplica";
 import { ignoresRemovalLease } from "../../support/noHarm/removalLease";
 import { routerAdminPortIsClosed } from "../../support/noHarm/routerAdminPort";
 import { keepsShards } from "../../support/noHarm/shards";
-import { refusesStaleState } from "../../support/noHarm/staleState";
+import { catchesUpWithStaleState } from "../../support/noHarm/staleState";
 import { upWithRelease } from "../../support/releases";
 
 describe("a compact cluster with a worker that 0.5.0 has built", function () {
@@ -33,7 +33,7 @@ describe("a compact cluster with a worker that 0.5.0 has built", function () {
   describe("with kube-router 2.1.0", routerAdminPortIsClosed);
   ignoresRemovalLease();
   keepsShards();
-  refusesStaleState();
+  catchesUpWithStaleState();
   keepsTheLastReplica();
   describe("whose certificates have expired", itRepairsExpiredKubelets);
 

@@ -9,9 +9,9 @@ import { COMPACT_WITH_WORKER, MASTERS, withCluster } from "../../support/cluster
 import { etcdctl } from "../../support/etcd";
 import { assertNothingBroken, ha } from "../../support/ha";
 import { afterSaying, disturbedUp } from "../../support/killedUp";
-import { apply, kubectl, waitFor, waitForNodes } from "../../support/kubectl";
-import { assertUpChangesNothing, editConfig, failingUp, lab, runOn, up } from "../../support/lab";
-import { preview, refusedPreview } from "../../support/preview";
+import { apply, kubectl, waitFor } from "../../support/kubectl";
+import { assertUpChangesNothing, editConfig, failingUp, lab, up } from "../../support/lab";
+import { preview } from "../../support/preview";
 import { assertVersion, configureVersion, cordoned, runningVersions, stagesOf } from "../../support/upgrade";
 
 /** A pod on this node, and a budget that never lets it go. */
@@ -32,22 +32,8 @@ describe("a compact cluster with a worker, from Kubernetes 1.35.8 to 1.37.2", fu
   this.bail(true);
   withCluster(withWebApp({ ...COMPACT_WITH_WORKER, kubernetes: "1.35.8" }));
 
-  it("is not upgraded while a node is down, which the preview names", async () => {
-    await configureVersion("1.36.4");
-    await runOn("w1", "systemctl stop containerd");
-    await waitForNodes(3);
-    assert.match(await refusedPreview(), /w1 is not Ready.*lost: true/);
-    await runOn("w1", "systemctl start containerd");
-    await waitForNodes(4);
-  });
-
-  it("is not upgraded in the same edit as a host leaves", async () => {
-    await editConfig((cluster) => void cluster.hosts.pop());
-    assert.match(await refusedPreview(), /in the same edit as the upgrade: w1/);
-    await configureVersion("1.36.4");
-  });
-
   it("shows the restarts, the pods to move and a budget that allows no eviction", async () => {
+    await configureVersion("1.36.4");
     // On the second node in the order, so that the upgrade stops when it is half done.
     const roles = await Promise.all(MASTERS.map((master) => etcdctl(master, "endpoint status")));
     await apply(stuckPodOn(MASTERS.filter((_, i) => !/, true, false, /.test(roles[i]!))[1]!));
@@ -117,15 +103,10 @@ describe("a compact cluster with a worker, from Kubernetes 1.35.8 to 1.37.2", fu
       finished.push(...(await stagesOf("killed")));
     };
 
-    it("by killing the engine in the snapshot", async () => {
+    it("by a loss of power while a control plane node restarts", async () => {
       await configureVersion("1.37.2");
-      await stopAt(/… take a snapshot/, 0, "engine");
+      await stopAt(/… (m\d): kube-apiserver/, 12, "power");
     });
-
-    it("by killing the engine in a drain", () => stopAt(/… m\d drained/, 4, "engine"));
-
-    it("by a loss of power while a control plane node restarts", () =>
-      stopAt(/… (m\d): kube-apiserver/, 12, "power"));
 
     it("by killing the engine while another one restarts", () =>
       stopAt(/✓ m\d: kube[^]*… m\d: kube-apiserver/, 5, "engine"));

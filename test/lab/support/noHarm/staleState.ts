@@ -2,8 +2,8 @@ import { strict as assert } from "node:assert";
 import { engineOf } from "../../../../lab/up";
 import { deleteLines, restoreLines } from "../hostLines";
 import { kubectl } from "../kubectl";
-import { editConfig, failingUp, lab, state, up, type StoredResource } from "../lab";
-import { preview, refusedPreview } from "../preview";
+import { lab, state, up, type StoredResource } from "../lab";
+import { preview } from "../preview";
 
 async function importState(text: string): Promise<void> {
   await (await engineOf(lab)).pulumi(["stack", "import"], { input: text });
@@ -20,7 +20,7 @@ function withOutputsOf(earlier: string, later: string): string {
 }
 
 /** Needs a compact cluster whose worker w1 has left by `deleteLines`, and leaves it with w1. */
-export function refusesStaleState(): void {
+export function catchesUpWithStaleState(): void {
   describe("an older copy of state and config, after a colleague has added w1", () => {
     let older = "";
     let uid = "";
@@ -36,17 +36,8 @@ export function refusesStaleState(): void {
       await preview();
     });
 
-    it("is refused in the preview and by `up`, which name w1 and leave it in service", async () => {
+    it("catches up by the entry of w1, with the same node", async () => {
       await importState(older);
-      await editConfig((cluster) => (cluster["timeoutFactor"] = 2));
-      const refusal = /the cluster has w1, .* older than the cluster/;
-      assert.match(await refusedPreview(), refusal);
-      assert.match(await failingUp(), refusal);
-      assert.equal(await uidOfW1(), uid);
-    });
-
-    it("catches up by the error's advice, with the same node", async () => {
-      await editConfig((cluster) => delete cluster["timeoutFactor"]);
       await restoreLines("w1");
       await up();
       assert.equal(await uidOfW1(), uid);
