@@ -20,7 +20,6 @@ describe("the state of a cluster's stack", () => {
     try {
       await cp(join(lab.dir, "state"), join(folder, "state"), { recursive: true });
       await cp(engine.configFile, join(folder, "Pulumi.lab.yaml"));
-      // Not in the lab's network namespace, so no host is reachable.
       const words = [
         "-C",
         lab.root,
@@ -31,9 +30,15 @@ describe("the state of a cluster's stack", () => {
         join(folder, "Pulumi.lab.yaml"),
       ];
       const env = { ...engine.env, PULUMI_BACKEND_URL: `file://${join(folder, "state")}` };
-      await run(join(state.tools.pulumi, "pulumi"), [...words, "--expect-no-changes", "--non-interactive"], {
-        env,
-      });
+      // A preview tries to log in to the hosts, so it gets a network of its own in which there are none.
+      const alone = [
+        "--net",
+        "bash",
+        "-c",
+        'ip link set lo up && exec "$0" "$@"',
+        join(state.tools.pulumi, "pulumi"),
+      ];
+      await run("unshare", [...alone, ...words, "--expect-no-changes", "--non-interactive"], { env });
     } finally {
       await rm(folder, { recursive: true });
     }
