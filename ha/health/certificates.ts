@@ -1,16 +1,15 @@
 import { X509Certificate } from "node:crypto";
 import type { Finding } from "../../components/resources/checks/findings";
+import type { Certificate } from "../../components/observe/certificates";
+import { CERTIFICATE_DAYS } from "../../components/resources/checks/judgeCluster";
 import { fail, listed, ok, warn } from "./findings";
-import type { Certificate, HostFacts } from "./hostFacts";
+import type { HostFacts } from "./hostFacts";
 
 export const CERTIFICATES_PAGE = "docs/operations/certificates.md";
 
 const REPAIR = "ha repair certificates";
 
-/** Remaining days of a certificate below which there is a warning; the same as CHECK_CERTIFICATE_DAYS in components/resources/checks/scripts/hosts.sh. */
-const CERTIFICATE_DAYS = 30;
-
-/** The same for a CA. It can't be replaced, so the workloads need time to move to a new cluster. */
+/** Remaining days of a CA below which there is a warning. It can't be replaced, so the workloads need time to move to a new cluster. */
 const CA_DAYS = 365;
 
 export const isCa = ({ file }: Certificate): boolean => /\/(front-proxy-|ha-kubernetes-)?ca\.crt$/.test(file);

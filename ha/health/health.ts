@@ -1,19 +1,12 @@
 import type { Command } from "commander";
-import {
-  findingsTable,
-  parseFindings,
-  verdictOf,
-  type Finding,
-} from "../../components/resources/checks/findings";
-import { standaloneChecks } from "../../components/resources/checks/scripts";
-import { shellQuote } from "../../components/host/quote";
-import { answersBySsh, type Remote } from "../../components/host/remote";
+import { inspecting } from "../../components/observe/inspector";
+import { expectedOf } from "../../components/resources/checks/expected";
+import { findingsTable, verdictOf } from "../../components/resources/checks/findings";
+import { checkOnce } from "../../components/resources/checks/runChecks";
 import { RELEASE } from "../../components/release";
-import { BASICS } from "../../components/plan/plan";
 import { advisoryFindings } from "./advisories";
 import { findCauses, withNames, type Cause } from "./causes";
 import { judgeKubeconfig } from "./certificates";
-import { messageOf } from "../shared/errors";
 import { askHost } from "./hostFacts";
 import { runOf, wantedOf, withHosts, type Hosts } from "../shared/hosts";
 import { judgeHosts } from "./judgeHosts";
@@ -63,58 +56,26 @@ export function healthReport(causes: readonly Cause[], release: string | undefin
 async function check(hosts: Hosts, progress: Progress, { kubeconfig, builtWith }: Outputs): Promise<Cause[]> {
   const { access } = hosts;
   const { cluster: running } = runOf(hosts, "ha health", progress, 0);
-  const [facts, cluster, seen] = await progress.stage(
+  // judgeHosts checks the certificates of all hosts.
+  const expected = expectedOf({ ...access.checks, fast: "yes", workloads: "yes", certificates: "no" });
+  const [facts, { findings, observation: seen }] = await progress.stage(
     `check ${access.hosts.length} hosts and the cluster`,
     () =>
       Promise.all([
         hosts.each((remote) => askHost(remote, access.endpoint.address)),
-        checkFromMaster(hosts),
-        running.observe(BASICS).finally(() => running.kube.close()),
+        inspecting(running, (from) => checkOnce(from, expected)),
       ]),
   );
   const [first] = facts;
   if (first && facts.every(({ error }) => error !== undefined)) {
     throw new Error(`no host answers, so the cluster's state is unknown; the first: ${first.error}`);
   }
+  const cluster = findings.map((finding) => ({ ...finding, seen: withNames(finding.seen, access.hosts) }));
   const ofState = [...judgeKubeconfig(kubeconfig), ...advisoryFindings(builtWith, new Date())];
   return findCauses(
     [...judgeHosts(access, facts), ...cluster, ...workLeft(wantedOf(hosts), seen), ...ofState],
     access.hosts,
   );
-}
-
-/** Runs the checks that `pulumi up` ends with on the first master that answers, in their fast form, which creates no pods. */
-async function checkFromMaster({ access, masters }: Hosts): Promise<Finding[]> {
-  const master = await firstAnswering(masters);
-  if (!master) return [notChecked("no control plane node answers by ssh", "see the finding hosts")];
-  // judgeHosts checks the certificates of all hosts.
-  const parameters = Object.entries({ ...access.checks, workloads: "yes", certificates: "no" }).map(
-    ([key, value]) => `${key}=${value}`,
-  );
-  const words = ["--fast", "/etc/kubernetes/admin.conf", ...parameters].map(shellQuote).join(" ");
-  try {
-    // Exit code 1 only means that a check failed.
-    const output = await master.run(
-      `file=$(mktemp) && trap 'rm -f "$file"' EXIT && cat >"$file" && { bash "$file" ${words} || [ "$?" -eq 1 ]; }`,
-      { input: standaloneChecks() },
-    );
-    return parseFindings(output).map((finding) => ({
-      ...finding,
-      seen: withNames(finding.seen, access.hosts),
-    }));
-  } catch (error) {
-    return [notChecked(messageOf(error), "run ha health again")];
-  }
-}
-
-async function firstAnswering(remotes: readonly Remote[]): Promise<Remote | undefined> {
-  const answers = remotes.map((remote) => answersBySsh(remote).catch(() => false));
-  for (const [i, answer] of answers.entries()) if (await answer) return remotes[i];
-  return undefined;
-}
-
-function notChecked(reason: string, next: string): Finding {
-  return { verdict: "fail", check: "cluster", seen: `the cluster could not be checked: ${reason}`, next };
 }
 
 /** A table of the causes; of the findings that each one causes it has only the names of their checks. */

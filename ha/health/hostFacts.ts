@@ -1,17 +1,11 @@
 import { join } from "node:path";
-import { CHECK_SCRIPTS } from "../../components/resources/checks/scripts";
+import { CERTIFICATES_SCRIPT, certificatesIn, type Certificate } from "../../components/observe/certificates";
 import { seenIn } from "../../components/host/advisedError";
 import { shellFile } from "../../components/host/script";
 import { KUBELET_CERTIFICATE_SCRIPT } from "../../components/resources/node/scripts";
 import type { HostSpec } from "../../components/spec/types";
 import { messageOf } from "../shared/errors";
 import { LoginError, RemoteError, type Remote } from "../../components/host/remote";
-
-/** A certificate on a host, with its remaining days. */
-export interface Certificate {
-  readonly file: string;
-  readonly days: number;
-}
 
 /** State of one host. */
 export interface HostFacts {
@@ -50,8 +44,11 @@ export async function askHost(remote: Remote, vip: string): Promise<HostFacts> {
     const there = Number(await remote.run("date +%s%N")) / 1e6;
     const after = Date.now();
     const clock = { clock: (there - (before + after) / 2) / 1000, clockTolerance: (after - before) / 2000 };
-    const certificates = CHECK_SCRIPTS.filter((file) => file.endsWith("hosts.sh"));
-    const files = [...certificates, KUBELET_CERTIFICATE_SCRIPT, join(__dirname, "scripts", "host-facts.sh")];
+    const files = [
+      CERTIFICATES_SCRIPT,
+      KUBELET_CERTIFICATE_SCRIPT,
+      join(__dirname, "scripts", "host-facts.sh"),
+    ];
     const script = files.map(shellFile).join("\n");
     return { ...parseFacts(host, await remote.run(`bash -s -- ${vip}`, { input: script })), ...clock };
   } catch (error) {
@@ -78,7 +75,7 @@ export function parseFacts(host: HostSpec, output: string): HostFacts {
     host,
     units: table("unit"),
     disks: numbers("disk"),
-    certificates: Object.entries(numbers("certificate")).map(([file, days]) => ({ file, days })),
+    certificates: certificatesIn(output),
     ...((kubelet === "rotating" || kubelet === "embedded") && { kubelet }),
     vip: lines.some(([kind]) => kind === "vip"),
     backends: table("backend"),

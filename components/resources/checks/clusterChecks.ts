@@ -1,13 +1,14 @@
 import * as pulumi from "@pulumi/pulumi";
-import { LIBRARY, RemoteHost, RoleScript, shellFile } from "../../host";
 import { fingerprint } from "../../objects/fingerprint";
+import { inspecting } from "../../observe/inspector";
 import { artifactManifest } from "../../spec/artifacts";
-import { oldestMaster } from "../../spec/hosts/origins";
 import { pageSamples } from "../../spec/services";
 import { databaseClass } from "../../spec/storageClasses";
 import type { ClusterSpec, StorageSpec } from "../../spec/types";
+import { checkPhase } from "./checkPhase";
+import { expectedOf } from "./expected";
 import { checkParameters } from "./parameters";
-import { CHECK_SCRIPTS, CHECK_VARIABLES } from "./scripts";
+import { findingLines, runChecks, verdictLine } from "./runChecks";
 
 /** Arguments of {@link ClusterChecks}. */
 export interface ClusterChecksArgs {
@@ -30,8 +31,8 @@ function volumeParameters(storage: StorageSpec): { class: string; retains?: stri
 }
 
 /**
- * Checks the cluster from its oldest control plane node, after the build and after changes of the topology, the network, a version or a service. The checks have a script
- * of their own, so that changing them runs no other phase on that node.
+ * Checks the cluster after the build, and after changes of the topology, the network, a version or a service. A check that fails makes `up` fail,
+ * and the next `up` runs the checks again.
  */
 export class ClusterChecks extends pulumi.ComponentResource {
   /** The findings, one per line; `parseFindings` reads them. */
@@ -42,50 +43,52 @@ export class ClusterChecks extends pulumi.ComponentResource {
   constructor(name: string, args: ClusterChecksArgs, opts?: pulumi.ComponentResourceOptions) {
     super("ha-kubernetes:index:ClusterChecks", name, {}, opts);
     const { cluster } = args;
-    const host = oldestMaster(cluster);
-    if (!host) throw new Error("a cluster without control plane nodes can't be checked");
     const { storage, monitoring, logs, backup, samples } = cluster;
     const { images } = artifactManifest(cluster);
-    const script = new RoleScript(
-      `${name}-script`,
-      {
-        role: "checks",
-        variables: CHECK_VARIABLES,
-        shell: [LIBRARY, ...CHECK_SCRIPTS].map(shellFile),
-        shellAsChecksums: true,
-      },
-      { parent: this },
-    );
     // oxlint-disable-next-line typescript/no-deprecated -- for the programs that still give it
     const privateKey = args.privateKey ?? args.controlPlane?.privateKey;
-    const master = new RemoteHost(`${name}-master`, { host, privateKey, script }, { parent: this });
-    const check = master.phase(
-      "check",
+    const parameters = {
+      ...checkParameters(cluster),
+      ...volumeParameters(cluster.storage),
+      // Changes when a node is reinstalled.
+      host_keys: fingerprint(
+        [...cluster.hosts.masters, ...cluster.hosts.workers].map(({ ssh }) => ssh.hostKey),
+      ),
+      services: fingerprint([
+        storage,
+        monitoring,
+        logs,
+        backup,
+        images,
+        cluster.versions,
+        cluster.network,
+        pageSamples(samples),
+        samples.nginxImage,
+      ]),
+      // Ten minutes: a StatefulSet replaces its pods one after the other, on a busy host in a minute each, and every node pulls images
+      // first. For images that can't be pulled the checks wait less (parameter `pull`).
+      deadline: "600",
+    };
+    const check = checkPhase(
+      name,
       {
-        parameters: {
-          ...checkParameters(cluster),
-          ...volumeParameters(cluster.storage),
-          // Changes when a node is reinstalled.
-          host_keys: fingerprint(
-            [...cluster.hosts.masters, ...cluster.hosts.workers].map(({ ssh }) => ssh.hostKey),
-          ),
-          services: fingerprint([
-            storage,
-            monitoring,
-            logs,
-            backup,
-            images,
-            cluster.versions,
-            cluster.network,
-            pageSamples(samples),
-            samples.nginxImage,
-          ]),
-          // Ten minutes: a StatefulSet replaces its pods one after the other, on a busy host in a minute each, and every node pulls images
-          // first. For images that can't be pulled the checks wait less (parameter `pull`).
-          deadline: "600",
+        cluster,
+        privateKey,
+        after: args.after,
+        phase: "check",
+        parameters,
+        async run(running, waiting, host) {
+          const findings = await inspecting(running, (from) =>
+            runChecks(from, expectedOf(parameters), waiting),
+          );
+          const input = findingLines(findings) + verdictLine(findings);
+          const remote = running.hosts.named(host.name);
+          // Its connection may have ended while the checks waited.
+          remote.close();
+          await remote.run("cat >/run/ha-kubernetes-findings", { input });
         },
       },
-      args.after,
+      this,
     );
     this.findings = check.stdout;
     this.ready = [check];

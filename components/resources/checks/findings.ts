@@ -17,7 +17,7 @@ const VERDICTS: readonly string[] = ["ok", "warn", "fail"] satisfies Verdict[];
 /** Default width of a table, which fits a terminal and a comment of a pull request. */
 const COLUMNS = 100;
 
-/** Reads the findings from the output of checks.sh; skips other lines, such as the times of a phase. */
+/** Reads the findings from the output of the checks; skips other lines, such as the times of a phase. */
 export function parseFindings(output: string): Finding[] {
   return output.split(/\r?\n/).flatMap((line) => {
     const [verdict, check, seen, next = ""] = line.split("\t");

@@ -1,11 +1,9 @@
-import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import { LIBRARY, RemoteHost, RoleScript, shellFile } from "../../host";
-import { DIRECT_SCRIPT } from "../../host/directScript";
 import { fingerprint } from "../../objects/fingerprint";
-import { oldestMaster } from "../../spec/hosts/origins";
 import { timeoutOf } from "../../spec/timeoutFactor";
 import type { ClusterSpec } from "../../spec/types";
+import { awaitNetwork } from "./awaitNetwork";
+import { checkPhase } from "./checkPhase";
 import { networkParameters } from "./parameters";
 
 /** Arguments of {@link NetworkCheck}. */
@@ -19,7 +17,7 @@ export interface NetworkCheckArgs {
 }
 
 /**
- * Waits on the oldest master until the workers have a pod network, and fails with the words of the network's pods if they make no progress.
+ * Waits until the workers have a pod network, and fails with the words of the network's pods if they make no progress.
  * Services depend on it: Pulumi would wait ten minutes for their pods, and then blame them.
  */
 export class NetworkCheck extends pulumi.ComponentResource {
@@ -28,16 +26,7 @@ export class NetworkCheck extends pulumi.ComponentResource {
 
   constructor(name: string, args: NetworkCheckArgs, opts?: pulumi.ComponentResourceOptions) {
     super("ha-kubernetes:index:NetworkCheck", name, {}, opts);
-    const { cluster, privateKey } = args;
-    const host = oldestMaster(cluster);
-    if (!host) throw new Error("a cluster without control plane nodes can't be checked");
-    const shell = [LIBRARY, DIRECT_SCRIPT, join(__dirname, "scripts", "pod-network.sh")].map(shellFile);
-    const script = new RoleScript(
-      `${name}-script`,
-      { role: "network", variables: {}, shell, shellAsChecksums: true },
-      { parent: this },
-    );
-    const master = new RemoteHost(`${name}-master`, { host, privateKey, script }, { parent: this });
+    const { cluster } = args;
     const parameters = {
       ...networkParameters(cluster),
       settings: fingerprint([cluster.network, cluster.versions]),
@@ -47,7 +36,18 @@ export class NetworkCheck extends pulumi.ComponentResource {
       // Calico's images are pulled one after the other, some hundred MB on every node.
       deadline: String(timeoutOf(cluster, 1800)),
     };
-    this.ready = [master.phase("network", { parameters }, args.after)];
+    this.ready = [
+      checkPhase(
+        name,
+        {
+          ...args,
+          phase: "network",
+          parameters,
+          run: ({ kube }, waiting) => awaitNetwork(kube, parameters, waiting),
+        },
+        this,
+      ),
+    ];
     this.registerOutputs();
   }
 }

@@ -33,7 +33,7 @@ const NETWORK_APPS: Record<Cni, readonly string[]> = {
   none: [],
 };
 
-/** Parameters of pod-network.sh that describe this cluster. Services run on workers, so they don't wait for the masters' network. */
+/** Parameters of awaitNetwork.ts that describe this cluster. Services run on workers, so they don't wait for the masters' network. */
 export function networkParameters({
   hosts,
   network,
@@ -50,7 +50,7 @@ export function networkParameters({
   };
 }
 
-/** Parameters of checks.sh that describe this cluster. */
+/** Parameters of the checks that describe this cluster; expected.ts reads them. */
 export function checkParameters(cluster: ClusterSpec): Record<string, string> {
   const { nodes, masters, etcd } = hostParameters(cluster.topology, allHosts(cluster));
   return {

@@ -2,19 +2,19 @@
 set -euo pipefail
 
 # Prints the state of one host for `ha health`; changes nothing. Each line is a fact: its name and its values, separated by tabs.
-# Runs after components/resources/checks/scripts/hosts.sh, which defines certificates_here, and components/resources/node/scripts/kubelet-certificate.sh.
+# Runs after components/observe/scripts/certificates.sh, which defines certificates_here, and components/resources/node/scripts/kubelet-certificate.sh.
 #
 # usage: bash -s -- VIP
 
 host_facts() {
-  local unit percent folder days path server state step time file=/var/lib/ha-kubernetes/textfile/etcd-backup.prom
+  local unit percent folder server state step time file=/var/lib/ha-kubernetes/textfile/etcd-backup.prom
   for unit in containerd kubelet kubelet-serving-approver etcd haproxy keepalived; do
     ! systemctl is-enabled --quiet "$unit" 2>/dev/null || fact unit "$unit" "$(systemctl is-active "$unit" || true)"
   done
   # One line for each file system, however often it is mounted.
   { df --output=source,pcent,target /var/lib /var/lib/* /var/log 2>/dev/null || true; } | sed 1d | sort -u -k 1,1 |
     while read -r _ percent folder; do fact disk "$folder" "${percent%\%}"; done
-  certificates_here /etc/kubernetes/admin.conf "$KUBELET_KUBECONFIG" | while read -r days path; do fact certificate "$path" "$days"; done
+  certificates_here /etc/kubernetes/admin.conf "$KUBELET_KUBECONFIG"
   if kubelet_embeds_certificate; then
     fact kubelet certificate embedded
   elif [ -e "$KUBELET_KUBECONFIG" ]; then

@@ -1,8 +1,11 @@
 import { strict as assert } from "node:assert";
+import { dirname, join } from "node:path";
 import { parseFindings, verdictOf, type Finding } from "../../../components/resources/checks/findings";
-import { standaloneChecks } from "../../../components/resources/checks/scripts";
 import type { EventFollower } from "../../../lab/events";
-import { runOn } from "./lab";
+import { inLabNetwork } from "../../../lab/lab";
+import { readState } from "../../../lab/up";
+import { run } from "../../../lab/run";
+import { lab } from "./lab";
 
 /** Fails unless an `up` has run the cluster's checks without a failure; returns the names of the checks. */
 export function assertChecksPassed({ steps }: EventFollower): string[] {
@@ -14,8 +17,15 @@ export function assertChecksPassed({ steps }: EventFollower): string[] {
 
 /** The checks' finding about the pods in these namespaces and in kube-system. */
 export async function checkPods(...namespaces: string[]): Promise<Finding | undefined> {
-  await runOn("m1", `cat >/tmp/checks.sh <<'CHECKS'\n${standaloneChecks()}\nCHECKS`);
-  const args = `--fast /etc/kubernetes/admin.conf namespaces=${["kube-system", ...namespaces].join(",")}`;
-  const findings = parseFindings(await runOn("m1", `bash /tmp/checks.sh ${args} || true`));
+  const script = join(__dirname, "../../../components/resources/checks/scripts/checks.sh");
+  const words = [
+    script,
+    "--fast",
+    join(lab.dir, "kubeconfig"),
+    `namespaces=${["kube-system", ...namespaces].join(",")}`,
+  ];
+  const tools = dirname((await readState(lab))!.tools.kubectl);
+  const command = ["bash", "-c", 'PATH=$0:$PATH bash "$@" || true', tools, ...words];
+  const findings = parseFindings(await run("nsenter", inLabNetwork(lab, ...command)));
   return findings.find(({ check }) => check === "system-pods");
 }

@@ -1,59 +1,70 @@
-import { strict as assert } from "node:assert";
-import { withFakeCluster, healthy, type FakeCluster } from "./fakeCluster";
+import { itFinds, member, type FakeCluster } from "./fakeCluster";
 
 describe("the checks of etcd", () => {
-  const { run, seen } = withFakeCluster();
-  const fast = (check: string, change: Partial<FakeCluster>, ...args: string[]) =>
-    seen(check, change, "--fast", ...args);
-  const members = "etcd=10.0.0.1,10.0.0.2,10.0.0.3";
-
-  it("names a member that does not answer, with its error", () => {
-    const etcd = { ...healthy().etcd, "10.0.0.2": "curl: (7) Failed to connect\n" };
-    assert.equal(fast("etcd", { etcd }, members), "fail 10.0.0.2: curl: (7) Failed to connect");
-  });
-  it("fails if the database has reached its quota", () => {
-    const full = '{"health":"false","reason":"ALARM NOSPACE"}# HELP\netcd_server_has_leader 1\n';
-    const etcd = { ...healthy().etcd, "10.0.0.2": full, "10.0.0.3": full };
-    assert.match(fast("etcd-space", { etcd }, members) ?? "", /^fail the database reached its quota/);
-    assert.equal(fast("etcd", { etcd }, members), "ok 3 of 3 members are healthy");
-  });
-  it("warns from 80 % of the quota on", () => {
-    const metrics = (size: number) =>
-      `etcd_server_quota_backend_bytes 8e+09\netcd_mvcc_db_total_size_in_bytes ${size}e+09\netcd_mvcc_db_total_size_in_use_in_bytes 1.6e+09\n`;
-    const space = (size: number) => {
-      const etcd = { ...healthy().etcd, "10.0.0.3": (healthy().etcd["10.0.0.3"] ?? "") + metrics(size) };
-      return fast("etcd-space", { etcd }, members);
-    };
-    assert.equal(space(4), "ok the database fills 50 % of its quota");
-    assert.equal(space(6.4), "warn the database fills 80 % of its quota on 10.0.0.3, 25 % of it in use");
-  });
-  it("warns if the loss of one more member would cost the quorum", () => {
-    const dead = "curl: (7) Failed to connect\n";
-    const one = { ...healthy().etcd, "10.0.0.2": dead };
-    const quorum = (etcd: FakeCluster["etcd"]) => fast("etcd-quorum", { etcd }, members) ?? "";
-    assert.equal(quorum(healthy().etcd), "");
-    assert.equal(quorum(one), "warn 2 of 3 members are healthy: one more lost, and the API stops");
-    assert.match(quorum({ ...one, "10.0.0.3": dead }), /^fail 1 of 3 members are healthy and 2 are needed/);
-  });
-  it("advises to start the kubelet for stacked members, which have no service of their own", () => {
-    const dead = "curl: (7) Failed to connect\n";
-    const etcd = { ...healthy().etcd, "10.0.0.2": dead, "10.0.0.3": dead };
-    const next = (masters: string) =>
-      run({ etcd }, "--fast", members, masters).findings.find(({ check }) => check === "etcd-quorum")?.next;
-    assert.match(next("masters=10.0.0.1,10.0.0.2,10.0.0.3") ?? "", /systemctl start kubelet/);
-    assert.match(next("masters=10.0.0.4") ?? "", /systemctl start etcd/);
-  });
-  it("needs exactly one leader", () => {
-    const etcd = { ...healthy().etcd, "10.0.0.2": healthy().etcd["10.0.0.1"] ?? "" };
-    assert.equal(fast("etcd-leader", { etcd }, members), "fail 2 leaders: 10.0.0.1, 10.0.0.2");
-  });
-  it("fails for a member that is not in the config", () => {
-    assert.equal(
-      fast("etcd-members", {}, "etcd=10.0.0.1,10.0.0.2"),
-      "fail etcd lists 3 members, the config 2",
+  const etcd = "10.0.0.1,10.0.0.2,10.0.0.3";
+  const DEAD = "curl: (7) Failed to connect\n";
+  const FULL = '{"health":"false","reason":"ALARM NOSPACE"}\netcd_server_has_leader 1\n';
+  /** The answers of the second member and the third. */
+  const answers =
+    (second: string, third = member()) =>
+    (cluster: FakeCluster) =>
+      Object.assign(cluster.outputs, { "10.0.0.2:2379": second, "10.0.0.3:2379": third });
+  const size = (gigabytes: number) =>
+    answers(
+      `${member()}etcd_server_quota_backend_bytes 8e+09\netcd_mvcc_db_total_size_in_bytes ${gigabytes}e+09\netcd_mvcc_db_total_size_in_use_in_bytes 1.6e+09\n`,
     );
-  });
-  it("warns if its members are unknown", () => {
-    assert.equal(fast("etcd", {}), "warn not checked: no members were named");
-  });
+  const listing =
+    (...learners: boolean[]) =>
+    (cluster: FakeCluster) =>
+      (cluster.observation = {
+        members: learners.map((learner) => ({ id: "1", address: "", learner, healthy: true, leads: false })),
+      });
+
+  itFinds({ fast: "yes", etcd }, [
+    [
+      "name a member that does not answer",
+      "fail etcd: 10.0.0.2: curl: (7) Failed to connect ->",
+      answers(DEAD),
+    ],
+    ["name a member without a leader", "fail etcd: 10.0.0.2: knows no leader", answers('{"health":"true"}')],
+    ["fail for a full database", "fail etcd-space: the database reached its quota", answers(FULL, FULL)],
+    ["count its members as healthy", "ok etcd: 3 of 3", answers(FULL, FULL)],
+    ["accept half of the quota", "ok etcd-space: the database fills 50 %", size(4)],
+    [
+      "warn from 80 % on",
+      "warn etcd-space: the database fills 80 % of its quota on 10.0.0.2, 25 % of it in use",
+      size(6.4),
+    ],
+    ["warn if no other member may fail", "warn etcd-quorum: 2 of 3", answers(DEAD)],
+    [
+      "fail without a quorum",
+      /^fail etcd-quorum: 1 of 3 .* 2 are needed.*systemctl start etcd/,
+      answers(DEAD, DEAD),
+    ],
+    [
+      "advise the kubelet for stacked members",
+      /^fail etcd-quorum: .*systemctl start kubelet/,
+      answers(DEAD, DEAD),
+      { masters: etcd },
+    ],
+    ["need exactly one leader", "fail etcd-leader: 2 leaders: 10.0.0.1, 10.0.0.2", answers(member(1))],
+    [
+      "fail for a member that is not in the config",
+      "fail etcd-members: etcd lists 4 members, the config 3",
+      listing(false, false, false, false),
+    ],
+    ["fail for a learner", /^fail etcd-members: .*learner/, listing(false, false, true)],
+    [
+      "warn if the members are unknown",
+      "warn etcd: not checked: no members were named",
+      () => undefined,
+      { etcd: "" },
+    ],
+    [
+      "warn without a client certificate",
+      "warn etcd: not checked: no client certificate",
+      answers(""),
+      { etcd: "10.0.0.2" },
+    ],
+  ]);
 });

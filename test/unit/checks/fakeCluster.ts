@@ -1,217 +1,200 @@
-import { strict as assert } from "node:assert";
-import { spawnSync } from "node:child_process";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { parseFindings, type Finding } from "../../../components/resources/checks/findings";
-import { standaloneChecks } from "../../../components/resources/checks/scripts";
-import { testFolder } from "../support/folder";
+import assert from "node:assert/strict";
+import type { Clock } from "../../../components/host/retry";
+import type { Answer, ApiConnection } from "../../../components/observe/apiConnection";
+import type { Inspector } from "../../../components/observe/inspector";
+import { Kube } from "../../../components/observe/kube";
+import type { Observation } from "../../../components/observe/observation";
+import { expectedOf, type Parameters } from "../../../components/resources/checks/expected";
+import type { Finding } from "../../../components/resources/checks/findings";
+import { runChecks, checkOnce } from "../../../components/resources/checks/runChecks";
 
-/** Answers of the fake kubectl and curl. The templates that the checks pass to kubectl are tested in facts.spec.ts and in the lab. */
-export interface FakeCluster {
-  /** Old namespaces that have the label of the checks. */
-  leftovers?: string[];
-  /** Lines of CHECK_FACTS. */
-  facts: string[];
-  /** Seconds until the facts arrive. In them "@N@" stands for the time N seconds before the request. */
-  delay?: number;
-  tokens: string[];
-  /** Lines of CHECK_PODS. */
-  pods: string[];
-  /** Output of `kubectl exec ... connect`; empty if it connects. */
-  exec: string;
-  logs: string[];
-  /** Connections that get no answer, as "CLIENT HOST". */
-  refused: string[];
-  /** The same from the second attempt on; by default as in the first one. */
-  refusedLater?: string[];
-  /** Answer of /health and /metrics by address. */
-  etcd: Record<string, string>;
-  listed: string;
-  /** Addresses whose API server does not answer. */
-  mute?: string[];
-  /** Output of `kubectl get KIND -A` and `kubectl top nodes` for workloads.sh, by kind. */
-  lists?: Partial<
-    Record<"pods" | "volumes" | "budgets" | "events" | "pressure" | "usage" | "alerts" | "webhooks", string[]>
-  >;
-  /** Answer of the metrics API; empty if it does not answer. */
-  usage: string;
+/** The cluster's time, which is far from this machine's. */
+const NOW = Date.parse("2020-06-01T00:00:00Z");
+
+export const ago = (seconds: number): string => new Date(NOW - seconds * 1000).toISOString();
+
+/** An object in kube-system, or one named NAMESPACE/NAME. */
+export function object(
+  id: string,
+  { metadata = {}, ...rest }: Record<string, object | string | number> = {},
+) {
+  const [name = "", namespace = "kube-system"] = id.split("/").reverse();
+  return { ...rest, metadata: { name, namespace, creationTimestamp: ago(3600), ...(metadata as object) } };
 }
+
+export function node(name: string, ready = "True", { message = "", version = "v1.36.4", spec = {} } = {}) {
+  return object(name, {
+    metadata: { labels: name.startsWith("m") ? { "node-role.kubernetes.io/control-plane": "" } : {} },
+    spec,
+    status: {
+      conditions: [{ type: "Ready", status: ready, message }],
+      nodeInfo: { kubeletVersion: version },
+      allocatable: { cpu: "2", memory: "4Gi" },
+    },
+  });
+}
+
+/** A pod on m1 with one container. @param state "Ready", a phase, or why it waits, as "REASON" or "REASON: MESSAGE" */
+export function pod(id: string, state = "Ready", { metadata = {}, spec = {}, status = {} } = {}) {
+  const ready = state === "Ready";
+  const [reason = "", message] = state.split(/: (.*)/s);
+  const phase = ready
+    ? "Running"
+    : ["Running", "Pending", "Failed", "Succeeded"].find((one) => one === state);
+  const container = {
+    name: "c",
+    image: "a/b:0",
+    ready,
+    state: phase ? { running: {} } : { waiting: { reason, message } },
+  };
+  const conditions = [{ type: "Ready", status: ready ? "True" : "False" }];
+  return object(id, {
+    metadata,
+    spec: { nodeName: "m1", ...spec },
+    status: { phase: phase ?? "Pending", conditions, containerStatuses: [container], ...status },
+  });
+}
+
+export const lease = (name: string, age = 0) =>
+  object(name, { spec: { holderIdentity: "m1_1234", renewTime: ago(age), leaseDurationSeconds: 15 } });
+
+export const member = (leads = 0): string =>
+  `{"health":"true"}\netcd_server_has_leader 1\netcd_server_is_leader ${leads}\n`;
 
 const NODES = ["m1", "m2", "w1"];
-export const node = (name: string, ready = "True", version = "v1.36.4", cordoned = "") =>
-  `node||${name}|${ready}|${version}|${cordoned}|${name.startsWith("m") ? "master" : ""}`;
-export const pod = (
-  name: string,
-  ready = "True",
-  phase = "Running",
-  waits = "",
-  created = "2026-01-01T00:00:00Z",
-) => `pod|kube-system|${name}|${ready}|${phase}|m1|${waits}|${created}`;
-export const lease = (name: string, renewed = "@0@") => `lease|kube-system|${name}|m1_1234|${renewed}|15`;
-const masterPods = (master: string) =>
-  ["kube-apiserver", "kube-controller-manager", "kube-scheduler"].map((part) => pod(`${part}-${master}`));
 
-export function healthy(): FakeCluster {
-  return {
-    facts: [
-      ...NODES.map((name) => node(name)),
-      ...["m1", "m2"].flatMap(masterPods),
-      "set|kube-system|daemonset/kube-proxy|3|3|3|",
-      lease("kube-controller-manager"),
-      lease("kube-scheduler"),
-    ],
-    tokens: [],
-    pods: [
-      "service||10.96.7.7|",
-      "pod/guarded|w1|10.244.2.9|Running",
-      "pod/service-5bf-x|w1|10.244.2.8|Running",
-      ...NODES.map((name, i) => `pod/peer-${name}|${name}|10.244.${i}.2|Running`),
-    ],
-    exec: "REFUSED\ncommand terminated with exit code 1",
-    logs: NODES.map((name) => `[pod/peer-${name}/agnhost] Started`),
-    refused: [],
-    etcd: {
-      "10.0.0.1": '{"health":"true"}# HELP\netcd_server_has_leader 1\netcd_server_is_leader 1\n',
-      "10.0.0.2": '{"health":"true"}# HELP\netcd_server_has_leader 1\netcd_server_is_leader 0\n',
-      "10.0.0.3": '{"health":"true"}# HELP\netcd_server_has_leader 1\netcd_server_is_leader 0\n',
-    },
-    usage: JSON.stringify({ items: NODES.map((name) => ({ metadata: { name }, usage: { cpu: "1" } })) }),
-    listed: '{"header":{"member_id":"1"},"members":[{"ID":"1"},{"ID":"2"},{"ID":"3"}]}',
+/** A healthy cluster, with the answers of its API and of the commands on a control plane node. Its time passes only in pauses. */
+export class FakeCluster implements Inspector, Clock {
+  /** Objects by the last part of their path. */
+  objects: Record<string, ReturnType<typeof object>[]> = {
+    nodes: NODES.map((name) => node(name)),
+    pods: ["m1", "m2"].flatMap((name) =>
+      ["apiserver", "controller-manager", "scheduler"].map((part) => pod(`kube-${part}-${name}`)),
+    ),
+    leases: [lease("kube-controller-manager"), lease("kube-scheduler")],
+    services: [object("kube-dns", { spec: { clusterIP: "10.96.0.10" } })],
   };
-}
+  /** Answers that are no objects, by a part of their path. */
+  answers: Record<string, Answer> = {};
+  /** Output of commands, by a part of them. */
+  outputs: Record<string, string | Error> = {
+    "date +%s": String(NOW / 1000),
+    "10.0.0.1:2379": member(1),
+    "10.0.0.2:2379": member(),
+    "10.0.0.3:2379": member(),
+    " logs ": NODES.map((name) => `[pod/peer-${name}/agnhost] Started`).join("\n"),
+    "/agnhost connect": "REFUSED\ncommand terminated with exit code 1",
+    "/dev/tcp/": "128",
+  };
+  /** States of check pods that don't run, by their name. */
+  probes: Record<string, string> = {};
+  /** Connections that fail, as "NODE HOST", in each try; the last entry holds for all later ones. */
+  refused: string[][] = [[]];
+  /** The connections of each try. */
+  readonly dialled: string[][] = [];
+  /** Requests as "METHOD PATH BODY". */
+  readonly requests: string[] = [];
+  observation: Observation = {};
+  seconds = 0;
+  readonly kubeconfig = "admin.conf";
+  readonly kube = new Kube(() => {
+    const send: ApiConnection["send"] = (...request) => Promise.resolve(this.answer(...request));
+    return Promise.resolve({ send, close: (): void => undefined } as ApiConnection);
+  }, 0);
 
-const KUBECTL = `#!/bin/bash
-facts() {
-  while IFS=@ read -r before ago after; do
-    [ -z "$ago" ] || ago=$(date -u -d "-$ago seconds" +%FT%TZ)
-    echo "$before$ago$after"
-  done <"$FAKE_CLUSTER/facts"
-}
-for address in $(cat "$FAKE_CLUSTER/mute"); do
-  case "$*" in *--server=https://$address:*) [[ $* != *--server=*--server=* || $* = *--server=*--server=https://$address:* ]] && { echo "The connection was refused" >&2; exit 1; } ;; esac
-done
-case "$*" in
-*"get pods -A"*) cat "$FAKE_CLUSTER/list-pods" ;;
-*"get nodes --no-headers"*) ;;
-*"get service kube-dns"*) echo 255.255.255.255 ;;
-*"get persistentvolumes,"*) cat "$FAKE_CLUSTER/list-volumes" ;;
-*"get poddisruptionbudgets"*) cat "$FAKE_CLUSTER/list-budgets" ;;
-*"get validatingwebhookconfigurations,"*) echo "{\\"items\\": [$(cat "$FAKE_CLUSTER/list-webhooks")]}" ;;
-*"get services,endpointslices"*) echo '{"items": []}' ;;
-*"get events"*) cat "$FAKE_CLUSTER/list-events" ;;
-*"get nodes -o"*) cat "$FAKE_CLUSTER/list-pressure" ;;
-*"top nodes"*) cat "$FAKE_CLUSTER/list-usage" ;;
-*" promtool "*) cat "$FAKE_CLUSTER/list-alerts" ;;
-*"get --raw /readyz"*) echo ok ;;
-*"get --raw /apis/metrics"*) [ -s "$FAKE_CLUSTER/usage" ] && cat "$FAKE_CLUSTER/usage" || { echo "Error from server (ServiceUnavailable)" >&2; exit 1; } ;;
-*"get nodes,namespaces"*) grep ^node "$FAKE_CLUSTER/facts" | while IFS='|' read -r _ _ name ready _; do echo "node|$name|$ready"; done; cat "$FAKE_CLUSTER/leftovers" ;;
-*"get pods,services"*) cat "$FAKE_CLUSTER/pods" ;;
-*"get persistentvolumeclaim"*) echo pvc-1 ;;
-*" patch "*) echo "$*" >>"$FAKE_CLUSTER/patched" ;;
-*"get secrets"*) cat "$FAKE_CLUSTER/tokens" ;;
-*" get "*) printf '%s\\n' "\${@: -1}" >"$FAKE_CLUSTER/template" && facts && sleep "$(<"$FAKE_CLUSTER/delay")" ;;
-*" wait "*) echo "$*" >>"$FAKE_CLUSTER/waited" ;;
-*" apply "*) cat >"$FAKE_CLUSTER/applied" ;;
-*" delete "*) echo "$*" >>"$FAKE_CLUSTER/deleted" ;;
-*" logs "*) cat "$FAKE_CLUSTER/logs" ;;
-*" exec "*) [ ! -s "$FAKE_CLUSTER/exec" ] || { cat "$FAKE_CLUSTER/exec" >&2; exit 1; } ;;
-*" proxy "*) echo "$*" >>"$FAKE_CLUSTER/proxied"; exec ${process.execPath} -e 'require("node:net").createServer().listen(process.argv[1].split("=")[1])' -- "\${@: -1}" ;;
-*) echo "unexpected: $*" >&2; exit 1 ;;
-esac
-`;
+  now = (): number => this.seconds * 1000;
+  sleep = (ms: number): Promise<void> => Promise.resolve(void (this.seconds += ms / 1000));
+  kubectl = (): Promise<string> => Promise.resolve("kubectl");
+  readyz = (server: string): string => `readyz ${server}`;
+  observe = (): Promise<Observation> => Promise.resolve(this.observation);
 
-const CURL = `#!/bin/bash
-for word in "$@"; do
-  case $word in
-  */dials)
-    while read -r url && read -r output; do
-      asker=\${url#*pods/peer-} asker=\${asker%%:*} host=\${url#*host=} host=\${host%%&*} output=\${output#*\\"}
-      if grep -qxF "$asker $host" "$FAKE_CLUSTER/refused"; then
-        echo '{"errors":["Get \\"http://'"$host"'/echo?msg=0\\": dial tcp '"$host"': i/o timeout"]}' >"\${output%\\"}"
-      else
-        echo '{"responses":["x"]}' >"\${output%\\"}"
-      fi
-      echo "$asker $host"
-    done <"$word" >"$FAKE_CLUSTER/asked"
-    cp "$FAKE_CLUSTER/refused-later" "$FAKE_CLUSTER/refused" ;;
-  https://*/health) host=\${word#https://} && cat "$FAKE_CLUSTER/etcd-\${host%:2379/health}" ;;
-  https://*/list) cat "$FAKE_CLUSTER/listed" ;;
-  esac
-done
-`;
-
-/** Runs the checks on a fake cluster, whose files are below `folder`. @param change differences from a healthy cluster */
-function runChecks(
-  folder: string,
-  change: Partial<FakeCluster>,
-  args: string[],
-  script = join(folder, "checks.sh"),
-): { findings: Finding[]; status: number | null; stderr: string } {
-  const cluster = { ...healthy(), ...change };
-  mkdirSync(join(folder, "bin"), { recursive: true });
-  const put = (name: string, lines: string[]) =>
-    writeFileSync(join(folder, name), lines.map((line) => `${line}\n`).join(""));
-  put("facts", cluster.facts);
-  put("delay", [String(cluster.delay ?? 0)]);
-  put("tokens", cluster.tokens);
-  put("pods", cluster.pods);
-  put("logs", cluster.logs);
-  put("refused", cluster.refused);
-  put("refused-later", cluster.refusedLater ?? cluster.refused);
-  put("exec", cluster.exec === "" ? [] : [cluster.exec]);
-  put("listed", [cluster.listed]);
-  put("usage", cluster.usage === "" ? [] : [cluster.usage]);
-  put("deleted", []);
-  put(
-    "leftovers",
-    (cluster.leftovers ?? []).map((name) => `old|${name}|2020-01-01T00:00:00Z`),
-  );
-  put("mute", cluster.mute ?? []);
-  for (const kind of [
-    "pods",
-    "volumes",
-    "budgets",
-    "events",
-    "pressure",
-    "usage",
-    "alerts",
-    "webhooks",
-  ] as const) {
-    put(`list-${kind}`, cluster.lists?.[kind] ?? []);
+  /** Adds objects, in place of those with their names. */
+  add(kind: string, ...objects: ReturnType<typeof object>[]): this {
+    this.remove(kind, ...objects.map(({ metadata }) => metadata.name)).objects[kind]?.push(...objects);
+    return this;
   }
-  put("patched", []);
-  for (const [address, answer] of Object.entries(cluster.etcd))
-    writeFileSync(join(folder, `etcd-${address}`), answer);
-  writeFileSync(join(folder, "key"), "");
-  writeFileSync(join(folder, "kubeconfig"), "");
-  writeFileSync(join(folder, "bin", "kubectl"), KUBECTL, { mode: 0o755 });
-  writeFileSync(join(folder, "bin", "curl"), CURL, { mode: 0o755 });
-  writeFileSync(join(folder, "checks.sh"), standaloneChecks());
-  const { stdout, stderr, status } = spawnSync(
-    "bash",
-    [script, join(folder, "kubeconfig"), "deadline=0", `etcd_key=${folder}/key`, ...args],
-    {
-      env: { PATH: `${join(folder, "bin")}:/usr/bin:/bin`, FAKE_CLUSTER: folder, TMPDIR: folder },
-      encoding: "utf8",
-    },
-  );
-  assert.equal(stderr.replaceAll(/^checks\.sh: after \d+ s: .*\n/gm, ""), "");
-  return { findings: parseFindings(stdout), status, stderr };
+
+  remove(kind: string, ...names: string[]): this {
+    this.objects[kind] = (this.objects[kind] ?? []).filter(({ metadata }) => !names.includes(metadata.name));
+    return this;
+  }
+
+  run(command: string, input = ""): Promise<string> {
+    const dials = [...input.matchAll(/peer-(\w+):8080\/proxy\/dial\?host=([^&]*)/g)].map(
+      ([, from, to]) => `${from} ${to}`,
+    );
+    if (dials.length > 0) {
+      const refused = this.refused[this.dialled.push(dials) - 1] ?? this.refused.at(-1)!;
+      const failure = String.raw`{"errors":["Get \"http://x/echo?msg=0\": dial tcp: i/o timeout"]}`;
+      const answers = dials.map(
+        (dial, i) => `${i + 1}:${refused.includes(dial) ? failure : '{"responses":["x"]}'}`,
+      );
+      return Promise.resolve(answers.join("\n"));
+    }
+    const [, output = ""] =
+      Object.entries(this.outputs).find(([part]) => (command + input).includes(part)) ?? [];
+    return output instanceof Error ? Promise.reject(output) : Promise.resolve(output);
+  }
+
+  /** The findings of the final checks, or with `fast` those of one look. */
+  async findings(parameters: Parameters = {}): Promise<Finding[]> {
+    const expected = expectedOf({ endpoint: "10.0.0.100:6443", ...parameters });
+    if (expected.fast) return (await checkOnce(this, expected)).findings;
+    return runChecks(this, expected, () => undefined, this);
+  }
+
+  private answer(method: string, url: string, body?: object): Answer {
+    const { pathname: path, searchParams } = new URL(url, "https://api");
+    this.requests.push(`${method} ${path} ${JSON.stringify(body ?? "")}`);
+    const [, given] = Object.entries(this.answers).find(([part]) => path.includes(part)) ?? [];
+    if (given) return given;
+    const [, namespace, kind = "", name] =
+      /\/v1\w*(?:\/namespaces\/([^/]+))?\/([^/]+)(?:\/(.*))?/.exec(path) ?? [];
+    if (method === "POST" && namespace) this.schedule(namespace, kind, body as ReturnType<typeof object>);
+    const items = (this.objects[kind] ?? []).filter(
+      ({ metadata }) =>
+        metadata.namespace === (namespace ?? metadata.namespace) &&
+        !`${searchParams.get("fieldSelector")},`.includes(`namespace!=${metadata.namespace},`),
+    );
+    const found =
+      method !== "GET"
+        ? {}
+        : name
+          ? items.find((one) => one.metadata.name === name)
+          : { items, metadata: {} };
+    return { status: found ? 200 : 404, body: JSON.stringify(found ?? {}) };
+  }
+
+  private schedule(namespace: string, kind: string, { metadata: { name } }: ReturnType<typeof object>): void {
+    const id = `${namespace}/${name}`;
+    const nodeName = name.replace("peer-", "");
+    if (["pods", "deployments"].includes(kind))
+      this.add(
+        "pods",
+        pod(id, this.probes[name], { spec: { nodeName }, status: { podIP: `at-${nodeName}` } }),
+      );
+    else this.add(kind, object(id, { spec: { clusterIP: "10.96.7.7", volumeName: "pvc-1" } }));
+  }
 }
 
-/** Gives each test of the calling suite a fake cluster of its own; returns functions that run the checks on it. */
-export function withFakeCluster() {
-  const folder = testFolder();
-  const run = (change: Partial<FakeCluster>, ...args: string[]) => runChecks(folder(), change, args);
-  /** The finding of one check, as "VERDICT SEEN". */
-  const seen = (check: string, change: Partial<FakeCluster>, ...args: string[]): string | undefined => {
-    const found = run(change, ...args).findings.find((finding) => finding.check === check);
-    return found && `${found.verdict} ${found.seen}`;
-  };
-  /** A file in which the fake programs have recorded their calls. */
-  const noted = (file: string) => readFileSync(join(folder(), file), "utf8");
-  /** Runs checks.sh where it lies, as the manual says. */
-  const runFile = (...args: string[]) =>
-    runChecks(folder(), {}, args, join(__dirname, "../../../components/resources/checks/scripts/checks.sh"));
-  return { run, runFile, seen, noted };
+/** What is wrong; how the finding begins, as "VERDICT CHECK: SEEN -> NEXT", or a pattern for it; the fault; parameters. */
+export type Case = [string, string | RegExp, (cluster: FakeCluster) => unknown, Parameters?];
+
+/** A test for each case. */
+export function itFinds(common: Parameters, cases: readonly Case[]): void {
+  for (const [title, expected, change, parameters] of cases) {
+    it(title, async () => {
+      const cluster = new FakeCluster();
+      change(cluster);
+      const lines = (await cluster.findings({ ...common, ...parameters })).map(
+        ({ verdict, check, seen, next }) => `${verdict} ${check}: ${seen} -> ${next}`,
+      );
+      const fits = (line: string) =>
+        typeof expected === "string" ? line.startsWith(expected) : expected.test(line);
+      assert.ok(lines.some(fits), lines.join("\n"));
+    });
+  }
 }
+
+export const notOk = (findings: readonly Finding[]): string[] =>
+  findings.flatMap(({ verdict, check }) => (verdict === "ok" ? [] : `${verdict} ${check}`));

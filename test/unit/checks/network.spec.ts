@@ -1,81 +1,117 @@
-import { strict as assert } from "node:assert";
-import { withFakeCluster, healthy } from "./fakeCluster";
+import assert from "node:assert/strict";
+import { verdictLine } from "../../../components/resources/checks/runChecks";
+import { ago, FakeCluster, itFinds, node, notOk, object } from "./fakeCluster";
 
-describe("checks.sh, of the network", () => {
-  const { run, seen, noted } = withFakeCluster();
+describe("the checks of the pod network", () => {
+  const refused = (dial: string) => (cluster: FakeCluster) => (cluster.refused = [[dial]]);
+  const exec = (output: string) => (cluster: FakeCluster) => (cluster.outputs["/agnhost connect"] = output);
+  const failures = async (cluster: FakeCluster, parameters = {}) =>
+    notOk(await cluster.findings({ certificates: "no", etcd: "10.0.0.1", ...parameters }));
 
-  it("names a pair of nodes without a connection", () => {
-    assert.equal(
-      seen("pod-network", { refused: ["m2 10.244.2.2"] }),
-      "fail m2 can't reach w1: dial tcp 10.244.2.2: i/o timeout",
+  itFinds({}, [
+    [
+      "name a pair without a connection",
+      "fail pod-network: m2 can't reach w1: dial tcp: i/o timeout ->",
+      refused("m2 at-w1"),
+    ],
+    ["name a node without the Service", "fail service: w1 can't reach 10.96.7.7", refused("w1 10.96.7.7")],
+    ["don't blame the network for that", "ok pod-network: 6 pairs of 3 nodes", refused("w1 10.96.7.7")],
+    [
+      "name a node without DNS",
+      "fail dns: w1 can't reach kubernetes.default",
+      refused("w1 kubernetes.default"),
+    ],
+    [
+      "fail if a denied connection works",
+      "fail network-policy: a connection that a policy denies",
+      exec("CONNECTED"),
+    ],
+    [
+      "only warn of that with the operator's own network",
+      "warn network-policy",
+      exec("CONNECTED"),
+      { policies: "optional" },
+    ],
+    [
+      "fail if an allowed connection does not work",
+      "fail network-policy: m2 can't reach guarded",
+      refused("m2 at-guarded"),
+    ],
+    [
+      "fail without a kubelet's logs",
+      "fail kubelets: no kubectl logs from m2, w1: tls: internal error",
+      (c) => (c.outputs[" logs "] = "tls: internal error\n[pod/peer-m1/agnhost] x"),
+    ],
+    ["fail without exec", "fail kubelets: kubectl exec on m1: error: Forbidden", exec("error: Forbidden")],
+    [
+      "say why a pod does not run",
+      "fail pod-network: pods don't run: peer-w1 on w1: ImagePullBackOff no such image",
+      (c) => (c.probes["peer-w1"] = "ImagePullBackOff: no such image"),
+    ],
+    [
+      "say why the pods are refused",
+      "fail pod-network: the check pods can't be made: denied",
+      (c) => (c.answers["networkpolicies"] = { status: 403, body: "denied" }),
+    ],
+    [
+      "take ten nodes of a large cluster",
+      "ok pod-network: 90 pairs",
+      (c) => c.add("nodes", ...Array.from({ length: 24 }, (_, i) => node(`x${i}`))),
+    ],
+    [
+      "go on without a node that stays down",
+      "ok pod-network: 2 pairs",
+      (c) => c.add("nodes", node("w1", "Unknown")),
+    ],
+    ["mount a volume", "ok volume: a claim of class ceph", () => undefined, { class: "ceph" }],
+  ]);
+
+  it("blame only the volume if its pod does not run, and connect only once meanwhile", async () => {
+    const cluster = new FakeCluster();
+    cluster.probes["volume"] = "Pending";
+    assert.deepEqual(await failures(cluster, { class: "ceph" }), ["fail volume"]);
+    assert.equal(cluster.dialled.length, 1);
+  });
+
+  it("let the volume be deleted with its claim, if its class retains volumes", async () => {
+    for (const retains of ["yes", "no"]) {
+      const cluster = new FakeCluster();
+      await cluster.findings({ class: "ceph", retains });
+      assert.equal(
+        cluster.requests.some((request) => /^PATCH \S+\/pvc-1 .*"Delete"/.test(request)),
+        retains === "yes",
+      );
+    }
+  });
+
+  it("repeat only failed connections, as on busy hosts others fail each time", async () => {
+    const cluster = new FakeCluster();
+    cluster.refused = [["m2 at-w1"], ["w1 10.96.7.7"]];
+    assert.deepEqual(await failures(cluster), []);
+    assert.deepEqual(cluster.dialled.slice(1), [["m2 at-w1"]]);
+  });
+
+  it("give up after three minutes on nodes that are cut off, and name that before other failures", async () => {
+    const cluster = new FakeCluster();
+    cluster.refused = [["m2 at-w1"]];
+    const findings = await cluster.findings({ deadline: "600", nodes: "missing" });
+    assert.match(
+      verdictLine(findings),
+      /2 checks fail, among them pod-network: m2 can't reach w1.*\topen the ports/,
     );
+    assert.ok(cluster.seconds >= 180 && cluster.seconds < 190, `${cluster.seconds}`);
   });
-  it("repeats only failed connections, as on busy hosts others fail each time", () => {
-    const change = { refused: ["m2 10.244.2.2"], refusedLater: ["w1 10.96.7.7"] };
-    const { findings, stderr } = run(change, "deadline=30");
-    assert.deepEqual(
-      findings.filter(({ verdict }) => verdict === "fail"),
-      [],
+
+  it("delete the namespaces of killed runs, but not that of a running one, nor another one with their label", async () => {
+    const running = object("ha-kubernetes-checks-2", { metadata: { creationTimestamp: ago(60) } });
+    const cluster = new FakeCluster().add(
+      "namespaces",
+      object("ha-kubernetes-checks-1"),
+      running,
+      object("shop"),
     );
-    assert.equal(noted("asked"), "m2 10.244.2.2\n");
-    assert.match(stderr, /^checks\.sh: after \d+ s: pod-network\tm2 can't reach w1: .*\n$/);
-  });
-  it("gives up on nodes that stay cut off before the deadline, and ends the other checks too", () => {
-    const change = { refused: ["m2 10.244.2.2"], refusedLater: ["m2 10.244.2.2"] };
-    const { findings, stderr } = run(change, "deadline=40", "cut=0", "nodes=missing");
-    const failed = findings.filter(({ verdict }) => verdict === "fail").map(({ check }) => check);
-    assert.deepEqual(failed, ["nodes", "pod-network"]);
-    assert.doesNotMatch(stderr, /pod-network|after [23]\d s/);
-  });
-  it("starts no further `kubectl proxy` after all connections have worked", () => {
-    run({ exec: "" }, "deadline=4");
-    assert.equal(noted("proxied").match(/\n/g)?.length, 1);
-  });
-  it("distinguishes a Service that fails on one node from a broken network", () => {
-    const { findings } = run({ refused: ["w1 10.96.7.7"] });
-    const bad = findings.filter(({ verdict }) => verdict === "fail");
-    assert.deepEqual(
-      bad.map((finding) => `${finding.check} ${finding.seen}`),
-      ["service w1 can't reach 10.96.7.7: dial tcp 10.96.7.7: i/o timeout"],
-    );
-  });
-  it("names the node on which DNS does not answer", () => {
-    assert.equal(
-      seen("dns", { refused: ["w1 kubernetes.default"] }),
-      "fail w1 can't reach kubernetes.default: dial tcp kubernetes.default: i/o timeout",
-    );
-  });
-  it("fails if a denied connection works", () => {
-    assert.equal(seen("network-policy", { exec: "" }), "fail a connection that a policy denies goes through");
-  });
-  it("only warns if the operator's own network enforces no policy", () => {
-    assert.match(seen("network-policy", { exec: "" }, "policies=optional") ?? "", /^warn/);
-  });
-  it("fails if an allowed connection does not work", () => {
-    assert.equal(
-      seen("network-policy", { refused: ["m2 10.244.2.9"] }),
-      "fail m2 can't reach guarded: dial tcp 10.244.2.9: i/o timeout",
-    );
-  });
-  it("fails if the API server does not reach a kubelet, with its error", () => {
-    const logs = [...healthy().logs.slice(0, 2), "error: remote error: tls: internal error"];
-    assert.equal(
-      seen("kubelets", { logs }),
-      "fail no kubectl logs from w1: error: remote error: tls: internal error",
-    );
-    const exec = "error: unable to upgrade connection: Forbidden";
-    assert.equal(seen("kubelets", { exec }), `fail kubectl exec on m1: ${exec}`);
-  });
-  it("deletes the namespaces of killed runs, but no other one that has got their label", () => {
-    run({ leftovers: ["ha-kubernetes-checks-12345678", "shop"] });
-    assert.match(noted("deleted"), /delete namespace ha-kubernetes-checks-12345678 --wait/);
-    assert.doesNotMatch(noted("deleted"), /shop/);
-  });
-  it("reports why a check pod does not run", () => {
-    const pods = [...healthy().pods.slice(0, -1), "pod/peer-w1|w1||ImagePullBackOff no such image"];
-    assert.equal(
-      seen("pod-network", { pods }),
-      "fail pods don't run: peer-w1 on w1: ImagePullBackOff no such image",
-    );
+    await cluster.findings();
+    const deleted = cluster.requests.flatMap((request) => /^DELETE \S+\/(\S+)/.exec(request)?.[1] ?? []);
+    assert.match(deleted.join(), /^ha-kubernetes-checks-1,ha-kubernetes-checks-\d{8}$/);
   });
 });

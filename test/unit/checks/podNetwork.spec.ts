@@ -1,180 +1,150 @@
 import assert from "node:assert/strict";
-import { setTimeout as sleep } from "node:timers/promises";
+import { awaitNetwork } from "../../../components/resources/checks/awaitNetwork";
+import type { Parameters } from "../../../components/resources/checks/expected";
 import { networkParameters } from "../../../components/resources/checks/parameters";
 import { parseCluster } from "../../../components/spec/parse";
-import { TestCluster } from "../controlplane/testCluster";
-import type { ScriptResult } from "../host/testHost";
 import { goodConfig } from "../spec/configs";
+import { ago, FakeCluster, node, object, pod } from "./fakeCluster";
 
-const RUNNING = { running: {} };
-const waiting = (reason: string, message = ""): object => ({
-  waiting: { reason, ...(message && { message }) },
-});
+const app = (name: string, nodeName: string, state = "Ready", image = "pod") =>
+  pod(`${name}-${nodeName}`, state, {
+    metadata: { labels: { "k8s-app": name }, uid: name },
+    spec: { nodeName, containers: [{ image }] },
+  });
+const calico = (nodeName: string, tag: string) => app("calico-node", nodeName, "Ready", `calico/node${tag}`);
+const event = (name: string, reason: string, message = "", age = 60) =>
+  object(reason, {
+    reason,
+    message,
+    type: message ? "Warning" : "Normal",
+    lastTimestamp: ago(age),
+    involvedObject: { name, uid: name },
+  });
 
-describe("the wait for the pod network, with a real API server", () => {
-  let cluster: TestCluster;
-  TestCluster.each((made) => (cluster = made));
-  afterEach(() => cluster.api.asAdmin(["delete", "events", "--all"]));
+const [READY, UNREADY] = [[node("w1"), node("w2")], [node("w1", "False", { message: "runtime is down" })]];
+const OWN = { network: "", apps: "" };
 
-  /** Adds the pod APP-NODE, whose one container is in this state. */
-  function addPod(app: string, node: string, state: object, ready = false, image = "pod"): void {
-    cluster.api.addPod(
-      `${app}-${node}`,
-      node,
-      { labels: { "k8s-app": app } },
-      { containers: [{ name: "pod", image }] },
-    );
-    cluster.setStatus(`pod/${app}-${node}`, {
-      conditions: [{ type: "Ready", status: ready ? "True" : "False" }],
-      containerStatuses: [{ name: "pod", image: "pod", imageID: "", restartCount: 0, ready, state }],
-    });
-  }
-
-  let events = 0;
-  function addEvent(object: string, type: string, reason: string, message = ""): void {
-    const [kind, name] = object.split("/");
-    const uid = cluster.api.asAdmin(["get", object, "--ignore-not-found", "-o", "jsonpath={.metadata.uid}"]);
-    const event = {
-      apiVersion: "v1",
-      kind: "Event",
-      metadata: { name: `event-${++events}` },
-      involvedObject: { kind, name, namespace: "default", uid },
-      lastTimestamp: new Date(events * 1000).toISOString(),
-      type,
-      reason,
-      message,
-    };
-    cluster.api.asAdmin(["create", "-f", "-"], JSON.stringify(event));
-  }
-
-  /** Waits for Calico on w1 and w2. No kubelet runs, so the containers' log is a file. */
-  function wait(...parameters: string[]): Promise<ScriptResult> {
-    const calico = Object.entries(networkParameters(parseCluster(goodConfig()))).map((pair) =>
-      pair.join("="),
-    );
-    return cluster.host.run(
-      {
-        phase: `network_kubectl() { echo "$*" >>/var/log/requests; if [ "$1" = logs ]; then cat "/var/log/$5"; else ${cluster.api.kubectl("admin")} "$@"; fi; }
-          phase_network`,
-        shell: ["resources/checks/scripts/pod-network.sh"],
-      },
-      [...calico, "nodes=w1,w2", "stall=1", "deadline=60", ...parameters],
-    );
-  }
-
-  async function failure(...parameters: string[]): Promise<string> {
-    const { status, stderr } = await wait(...parameters);
-    assert.equal(status, 70, stderr);
-    return stderr;
-  }
-
-  it("ends when the nodes have it, whatever the state of dead nodes and of those that leave", async () => {
-    cluster.add("w1");
-    cluster.add("w2", "Unknown");
-    cluster.add("leaving", "False");
-    addPod("calico-node", "leaving", waiting("CrashLoopBackOff"));
+/** What happens; the error, or none; the objects; parameters. */
+const CASES: [string, RegExp | undefined, FakeCluster["objects"], Parameters?][] = [
+  [
+    "ends whatever the state of dead nodes and of those that leave",
+    undefined,
     // BIRD misses its dead peer.
-    addPod("calico-node", "w1", RUNNING);
-    const { status, stderr } = await wait();
-    assert.equal(status, 0, stderr);
-  });
+    {
+      nodes: [node("w1"), node("w2", "Unknown"), node("leaving", "False")],
+      pods: [app("calico-node", "leaving", "CrashLoopBackOff"), app("calico-node", "w1", "Running")],
+    },
+  ],
+  [
+    "accepts a later version, and an image that is pinned by its digest",
+    undefined,
+    { nodes: READY, pods: [calico("w1", ":v3.31.10"), calico("w2", "@sha256:00")] },
+    { version: "3.31.7" },
+  ],
+  [
+    "waits for the config's version",
+    /on w1: it still runs 3\.31\.7, not 3\.31\.8/,
+    { nodes: READY, pods: [calico("w1", ":v3.31.7"), calico("w2", ":v3.31.8")] },
+    { version: "3.31.8" },
+  ],
+  [
+    "names an operator that does not bring it",
+    /on w1: pod tigera-operator-w2 .*not found/,
+    {
+      nodes: [node("w1")],
+      pods: [calico("w1", ":v3.31.7"), app("tigera-operator", "w2", "ImagePullBackOff: not found")],
+    },
+    { version: "3.31.8" },
+  ],
+  [
+    "names a pod that crashes, with the error in its log, after three times as long",
+    /\(calico-node\) .* 360 s on w2: pod calico-node-w2 .*CrashLoopBackOff.*no such device vxlan.*Next: kubectl -n kube-system describe pod calico-node-w2/,
+    { nodes: READY, pods: [app("calico-node", "w1"), app("calico-node", "w2", "CrashLoopBackOff")] },
+  ],
+  [
+    "names the pod that the others wait for, with its warning",
+    /120 s .*pod calico-typha-w1 .*secret not found/,
+    {
+      nodes: UNREADY,
+      pods: [app("calico-node", "w1", "Running"), app("calico-typha", "w1", "ContainerCreating")],
+      events: [event("calico-typha", "FailedMount", "secret not found")],
+    },
+  ],
+  [
+    "names an image that can't be pulled, although the kubelet tries again",
+    /no progress.*tigera-operator-w1.*no such host.*registries/,
+    {
+      nodes: UNREADY,
+      pods: [app("tigera-operator", "w1", "ImagePullBackOff: no such host")],
+      events: [event("tigera-operator", "Pulling")],
+    },
+  ],
+  [
+    "waits for a slow pull until the deadline",
+    /not up after 900 s.*still being pulled/,
+    {
+      nodes: UNREADY,
+      pods: [app("calico-node", "w1", "ContainerCreating")],
+      events: [event("calico-node", "Pulling")],
+    },
+  ],
+  [
+    "waits no longer once the image is there",
+    /no progress/,
+    {
+      nodes: UNREADY,
+      pods: [app("calico-node", "w1", "ContainerCreating")],
+      events: [event("calico-node", "Pulled", "", 5), event("calico-node", "Pulling")],
+    },
+  ],
+  [
+    "says why the pods were not created",
+    /w1 has no pod of it: violates PodSecurity/,
+    { nodes: UNREADY, events: [event("calico-node", "FailedCreate", "violates PodSecurity")] },
+  ],
+  [
+    "names the node's own fault if the pod is ready",
+    /w1 is not Ready: runtime is down/,
+    { nodes: UNREADY, pods: [app("calico-node", "w1")] },
+  ],
+  [
+    "says that the operator's own network is missing",
+    /your own pod network.*on w1.*installs no pod network/,
+    { nodes: UNREADY },
+    OWN,
+  ],
+  [
+    "names a pod of that network",
+    /your own pod network.*pod agent-w1 on w1: ImagePullBackOff/,
+    { nodes: UNREADY, pods: [app("agent", "w1", "ImagePullBackOff")] },
+    OWN,
+  ],
+  ["needs only Ready nodes with that network", undefined, { nodes: READY }, OWN],
+];
 
-  it("waits for the config's version of the network, and names an operator that does not bring it", async () => {
-    for (const node of ["w1", "w2"]) cluster.add(node);
-    addPod("calico-node", "w1", RUNNING, true, "quay.io/calico/node:v3.31.7");
-    // An image that the operator has pinned by its digest has no version to compare.
-    addPod("calico-node", "w2", RUNNING, true, `quay.io/calico/node@sha256:${"0".repeat(64)}`);
-    assert.equal((await wait()).status, 0);
-    assert.match(await failure("version=3.31.8"), /on w1: it still runs 3\.31\.7, not 3\.31\.8/);
-    addPod("tigera-operator", "w2", waiting("ImagePullBackOff", "not found"));
-    assert.match(await failure("version=3.31.8"), /on w1: pod tigera-operator-w2 .*not found/);
-  });
+describe("the wait for the pod network", () => {
+  const common = {
+    ...networkParameters(parseCluster(goodConfig())),
+    nodes: "w1,w2",
+    stall: "120",
+    deadline: "900",
+  };
 
-  it("watches the nodes that are not Ready, instead of reading all nodes and pods again and again", async () => {
-    for (const node of ["w1", "w2"]) {
-      cluster.add(node, "False");
-      addPod("calico-node", node, RUNNING, true);
-    }
-    const waited = wait("stall=720");
-    for (const node of ["w1", "w2"]) {
-      await sleep(3500);
-      cluster.setStatus(`node/${node}`, { conditions: [{ type: "Ready", status: "True" }] });
-    }
-    assert.equal((await waited).status, 0);
-    assert(cluster.host.read("/var/log/requests").split("/api/v1/nodes").length - 1 <= 2);
-  });
-
-  it("accepts a network that the operator has upgraded by hand", async () => {
-    for (const node of ["w1", "w2"]) cluster.add(node);
-    addPod("calico-node", "w1", RUNNING, true, "quay.io/calico/node:v3.31.10");
-    addPod("calico-node", "w2", RUNNING, true, "quay.io/calico/node:v3.32.0");
-    const { status, stderr } = await wait("version=3.31.7");
-    assert.equal(status, 0, stderr);
-  });
-
-  it("names a pod that crashes on a Ready node, with the error in its log", async () => {
-    for (const node of ["w1", "w2"]) cluster.add(node);
-    addPod("calico-node", "w1", RUNNING, true);
-    addPod("calico-node", "w2", waiting("CrashLoopBackOff"));
-    cluster.host.write("/var/log/calico-node-w2", "starting\nFATAL no such device vxlan\nbye\n");
-    const error = await failure();
-    assert.match(
-      error,
-      /pod network \(calico-node\) .* on w2: pod calico-node-w2 .*CrashLoopBackOff.*no such device vxlan/,
-    );
-    assert.match(error, /Next: kubectl -n default describe pod calico-node-w2/);
-  });
-
-  it("names the pod that the others wait for, with its warning", async () => {
-    cluster.add("w1", "False");
-    addPod("calico-node", "w1", RUNNING);
-    addPod("calico-typha", "w1", waiting("ContainerCreating"));
-    addEvent("Pod/calico-typha-w1", "Warning", "FailedMount", "secret typha-certs not found");
-    assert.match(await failure(), /pod calico-typha-w1 .*secret typha-certs not found/);
-  });
-
-  it("names an image that can't be pulled, although the kubelet tries again", async () => {
-    cluster.add("w1", "False");
-    addPod("tigera-operator", "w1", waiting("ImagePullBackOff", "quay.io: no such host"));
-    addEvent("Pod/tigera-operator-w1", "Normal", "Pulling");
-    assert.match(await failure(), /no progress.*tigera-operator-w1.*quay\.io: no such host.*registries/);
-  });
-
-  it("waits for a slow pull until the deadline, and no longer once the image is there", async () => {
-    cluster.add("w1", "False");
-    addPod("calico-node", "w1", waiting("ContainerCreating"));
-    addEvent("Pod/calico-node-w1", "Normal", "Pulling");
-    assert.match(await failure("deadline=5"), /not up after 5 s.*still being pulled/);
-    addEvent("Pod/calico-node-w1", "Normal", "Pulled");
-    assert.match(await failure(), /no progress/);
-  });
-
-  it("says why the pods were not created", async () => {
-    cluster.add("w1", "False");
-    addEvent("DaemonSet/calico-node", "Warning", "FailedCreate", "violates PodSecurity");
-    assert.match(await failure(), /w1 has no pod of it: violates PodSecurity/);
-  });
-
-  it("waits for the operator's own network until the nodes are Ready, and says what keeps it", async () => {
-    const own = ["network=", "apps="];
-    cluster.add("w1", "False");
-    assert.match(await failure(...own), /your own pod network.*on w1.*installs no pod network/);
-    cluster.api.addPod("agent", "w1", {}, { hostNetwork: true });
-    const state = waiting("ImagePullBackOff");
-    const container = { name: "pod", image: "pod", imageID: "", restartCount: 0, ready: false, state };
-    cluster.setStatus("pod/agent", { containerStatuses: [container] });
-    assert.match(await failure(...own), /your own pod network.*pod agent on w1: ImagePullBackOff/);
-    cluster.setStatus("node/w1", { conditions: [{ type: "Ready", status: "True" }] });
-    const { status, stderr } = await wait(...own);
-    assert.equal(status, 0, stderr);
-  });
-
-  it("names the node's own fault if the pod is ready", async () => {
-    cluster.add("w1");
-    cluster.setStatus("node/w1", {
-      conditions: [{ type: "Ready", status: "False", message: "runtime is down" }],
+  for (const [title, error, objects, parameters] of CASES) {
+    it(title, async () => {
+      const cluster = Object.assign(new FakeCluster(), { objects });
+      cluster.answers["/log"] = { status: 200, body: "starting\nFATAL no such device vxlan\nbye\n" };
+      const waited = awaitNetwork(cluster.kube, { ...common, ...parameters }, () => undefined, cluster);
+      await (error ? assert.rejects(waited, error) : waited);
     });
-    addPod("calico-node", "w1", RUNNING, true);
-    assert.match(await failure(), /w1 is not Ready: runtime is down/);
+  }
+
+  it("names an API that does not answer", async () => {
+    const cluster = new FakeCluster();
+    cluster.answers["/"] = { status: 503, body: "etcd is down" };
+    await assert.rejects(
+      awaitNetwork(cluster.kube, common, () => undefined, cluster),
+      /can't be checked: etcd is down/,
+    );
   });
 });

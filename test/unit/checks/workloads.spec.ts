@@ -1,103 +1,122 @@
-import { strict as assert } from "node:assert";
-import { withFakeCluster, type FakeCluster } from "./fakeCluster";
+import assert from "node:assert/strict";
+import { ago, FakeCluster, itFinds, notOk, object, pod } from "./fakeCluster";
 
-describe("checks.sh, of what others run on the cluster", () => {
-  const { run, seen } = withFakeCluster();
-  const look = (check: string, lists: FakeCluster["lists"], ...args: string[]) =>
-    seen(check, { ...(lists && { lists }) }, "--fast", "workloads=yes", ...args);
-  const ago = (seconds: number) => new Date(Date.now() - seconds * 1000).toISOString().replace(/\.\d+/, "");
+describe("the checks of what others run on the cluster", () => {
+  const HEALTH = { fast: "yes", workloads: "yes", certificates: "no", etcd: "10.0.0.1" };
+  const [METRICS, ALERTS] = [{ metrics: "yes" }, { namespaces: "kube-system,monitoring" }];
+  const phased = (id: string, phase: string) => object(id, { status: { phase } });
+  const claims =
+    (...phases: string[]) =>
+    (cluster: FakeCluster) =>
+      cluster.add("persistentvolumeclaims", ...phases.map((phase, i) => phased(`shop/c${i}`, phase)));
+  const event = (reason: string, count: number, age: number) =>
+    object(reason, {
+      reason,
+      count,
+      lastTimestamp: ago(age),
+      involvedObject: { namespace: "shop", name: "db" },
+    });
+  const usage = (cpu: string, memory: string) => (cluster: FakeCluster) =>
+    (cluster.answers["metrics.k8s.io"] = {
+      status: 200,
+      body: JSON.stringify({ items: [object("w1", { usage: { cpu, memory } })] }),
+    });
+  const budget = (disruptionsAllowed: number) => (cluster: FakeCluster) =>
+    cluster.add(
+      "poddisruptionbudgets",
+      object("shop/db", {
+        status: { expectedPods: 1, currentHealthy: 1, desiredHealthy: 1, disruptionsAllowed },
+      }),
+    );
+  const conversion = { webhook: { clientConfig: { service: { namespace: "shop", name: "hook" } } } };
 
-  it("runs only with workloads=yes", () => {
-    assert.equal(seen("pods", {}, "--fast"), undefined);
-    const { findings } = run({}, "--fast", "workloads=yes");
-    const ours = findings.filter(({ check }) =>
-      ["pods", "volumes", "budgets", "webhooks", "events", "resources"].includes(check),
-    );
-    assert.deepEqual(
-      ours.map(({ verdict }) => verdict),
-      Array(6).fill("ok"),
-    );
+  it("find nothing on a healthy cluster, and are left out by `up`", async () => {
+    const cluster = new FakeCluster();
+    assert.deepEqual(notOk(await cluster.findings(HEALTH)), []);
+    assert.ok(!(await cluster.findings()).some(({ check }) => check === "pods"));
   });
 
-  it("fails if the cluster's DNS does not answer", () => {
-    assert.equal(look("dns", undefined), "fail no server answers at 255.255.255.255");
-  });
-
-  it("warns of pods that are not ready, except for new ones and the cluster's own", () => {
-    const pod = (name: string, ready: string, state: string, age: string) =>
-      `${name.replace("/", " ")} ${ready} ${state} 4 (3m ago) ${age} 10.244.1.2 w1 <none> <none>`;
-    const pods = [
-      pod("shop/web", "1/1", "Running", "3d"),
-      pod("shop/cart", "0/1", "CrashLoopBackOff", "3d"),
-      pod("shop/new", "0/1", "ContainerCreating", "20s"),
-      pod("kube-system/coredns", "0/1", "Running", "3d"),
-      pod("shop/pay", "1/2", "Running", "5m"),
-    ];
-    assert.equal(
-      look("pods", { pods }),
-      "warn shop/cart is CrashLoopBackOff, shop/pay is Running with 1/2 ready",
-    );
-  });
-
-  it("warns of claims that wait for a volume, and of volumes that are lost", () => {
-    const claim = (name: string, phase: string) => `PersistentVolumeClaim shop/${name} ${phase} ${ago(600)}`;
-    const bound = claim("a", "Bound");
-    const released = `PersistentVolume pvc-1 Released ${ago(600)}`;
-    assert.equal(
-      look("volumes", { volumes: [bound, released] }),
-      "ok 1 claims are bound; 1 released volumes still keep their data",
-    );
-    assert.equal(
-      look("volumes", { volumes: [bound, claim("b", "Pending")] }),
-      "warn claims without a volume: shop/b",
-    );
-    assert.equal(
-      look("volumes", { volumes: [claim("b", "Pending"), claim("c", "Lost")] }),
-      "warn shop/c is Lost",
-    );
-  });
-
-  it("warns of budgets that allow no eviction", () => {
-    const budgets = ["shop/db (1 of 1 healthy, 1 must stay)"];
-    assert.match(look("budgets", { budgets }) ?? "", /^warn no pod may be evicted.*: shop\/db \(1 of 1/);
-  });
-
-  it("warns of webhooks without endpoints, also of those that convert custom resources", () => {
-    const clientConfig = { service: { namespace: "shop", name: "hook" } };
-    const spec = { conversion: { webhook: { clientConfig } } };
-    const webhooks = [
-      JSON.stringify({ kind: "CustomResourceDefinition", metadata: { name: "carts.shop" }, spec }),
-    ];
-    assert.match(
-      look("webhooks", { webhooks }) ?? "",
-      /^warn conversion webhook of carts\.shop: .*shop\/hook/,
-    );
-  });
-
-  it("warns of repeated events, but not of old or single ones", () => {
-    const events = [`${ago(60)} 3 Unhealthy shop/web`, `${ago(7200)} 500 BackOff shop/old`];
-    assert.equal(look("events", { events }), "ok 1 warnings in the last 15 minutes, none again and again");
-    assert.equal(
-      look("events", { events: [...events, `${ago(60)} 40 FailedMount shop/db`] }),
-      "warn again and again: FailedMount of shop/db (40 times)",
-    );
-  });
-
-  it("warns of full nodes", () => {
-    assert.equal(look("resources", { pressure: ["w1 DiskPressure"] }), "warn w1 DiskPressure");
-    const usage = ["m1 200m 10% 1000Mi 30%", "w1 1900m 95% 2000Mi 60%"];
-    assert.equal(look("resources", { usage }, "metrics=yes"), "warn w1 uses 95% of its CPUs");
-  });
-
-  it("names the alerts that fire", () => {
-    const alerts = [
-      'ALERTS{alertname="NodeDown", instance="a"} => 1 @[1]',
-      'ALERTS{alertname="NodeDown"} => 1 @[1]',
-    ];
-    assert.equal(
-      look("alerts", { alerts }, "namespaces=kube-system,monitoring"),
-      "warn firing: NodeDown (2)",
-    );
-    assert.equal(look("alerts", {}, "namespaces=kube-system,monitoring"), "ok none fires");
-  });
+  itFinds(HEALTH, [
+    [
+      "fail if the DNS does not answer",
+      "fail dns: no server answers at 10.96.0.10",
+      (c) => (c.outputs["/dev/tcp/"] = ""),
+    ],
+    [
+      "fail if it lacks a name",
+      "fail dns: 10.96.0.10 does not know",
+      (c) => (c.outputs["/dev/tcp/"] = " 131"),
+    ],
+    [
+      "fail without its Service",
+      "fail dns: no server answers at the Service",
+      (c) => c.remove("services", "kube-dns"),
+    ],
+    [
+      "warn of pods that are not ready, except for new ones and the cluster's own",
+      "warn pods: shop/cart is CrashLoopBackOff, shop/pay is Running with 0/1 ready -> kubectl -n shop describe pod cart",
+      (c) =>
+        c.add(
+          "pods",
+          pod("shop/web"),
+          pod("shop/cart", "CrashLoopBackOff"),
+          pod("shop/new", "Pending", { metadata: { creationTimestamp: ago(20) } }),
+          pod("coredns", "Running"),
+          pod("shop/pay", "Running"),
+        ),
+    ],
+    [
+      "count released volumes",
+      "ok volumes: 1 claims are bound; 1 released",
+      (c) => claims("Bound")(c).add("persistentvolumes", phased("v", "Released")),
+    ],
+    [
+      "warn of a claim that waits",
+      "warn volumes: claims without a volume: shop/c1 ->",
+      claims("Bound", "Pending"),
+    ],
+    ["warn of a lost volume first", "warn volumes: shop/c1 is Lost ->", claims("Pending", "Lost")],
+    ["warn of a budget that allows no eviction", /^warn budgets: .*shop\/db \(1 of 1/, budget(0)],
+    ["accept one that does", "ok budgets", budget(1)],
+    [
+      "warn of a conversion webhook without endpoints",
+      /^warn webhooks: conversion webhook of carts: .*shop\/hook.*kubectl -n shop /,
+      (c) => c.add("customresourcedefinitions", object("carts", { spec: { conversion } })),
+    ],
+    [
+      "accept old and single events",
+      "ok events: 1 warnings",
+      (c) => c.add("events", event("Unhealthy", 3, 60), event("BackOff", 500, 7200)),
+    ],
+    [
+      "warn of repeated ones",
+      "warn events: again and again: FailedMount of shop/db (40 times)",
+      (c) => c.add("events", event("FailedMount", 40, 60)),
+    ],
+    [
+      "warn of what can't be read",
+      "warn events: can't be read: forbidden",
+      (c) => (c.answers["/events"] = { status: 403, body: "forbidden" }),
+    ],
+    [
+      "warn of a full disk",
+      "warn resources: w1 DiskPressure",
+      (c) =>
+        c.add("nodes", object("w1", { status: { conditions: [{ type: "DiskPressure", status: "True" }] } })),
+    ],
+    ["warn of busy CPUs", "warn resources: w1 uses 95% of its CPUs ->", usage("1900m", "1Gi"), METRICS],
+    [
+      "tell the usage",
+      "ok resources: the busiest node uses 10 % of its CPUs, the fullest 25 %",
+      usage("200000001n", "1048576Ki"),
+      METRICS,
+    ],
+    [
+      "name the alerts that fire",
+      "warn alerts: firing: NodeDown (2) ",
+      (c) => (c.outputs["promtool"] = 'ALERTS{alertname="NodeDown"} => 1\n'.repeat(2)),
+      ALERTS,
+    ],
+    ["accept none", "ok alerts: none fires", () => undefined, ALERTS],
+  ]);
 });

@@ -45,6 +45,10 @@ function found(
 ) {
   const facts = HOSTS.map((host) => ({
     ...parseFacts(host, change(host.name, printed(host.name))),
+    // With their days, which the hosts leave to be read from the certificates.
+    certificates: [...change(host.name, printed(host.name)).matchAll(/^certificate\t(.*)\t(.*)$/gm)].map(
+      ([, file = "", days]) => ({ file, days: Number(days) }),
+    ),
     clock: 0.1,
     ...(host.name === "e2" && more),
   }));
