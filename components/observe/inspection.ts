@@ -70,7 +70,8 @@ export async function inspect(from: Inspector, scope: Scope): Promise<Inspection
 
 async function askMember(from: Inspector, { etcdFiles, factor }: Scope, address: string): Promise<string[]> {
   const files = Object.entries(etcdFiles).map(([option, path]) => `--${option} ${shellQuote(path)}`);
-  const curl = `curl -sS --fail-early -m ${5 * factor} -w '\\n' ${files.join(" ")} ${shellQuote(`https://${address}:2379/{health,metrics}`)}`;
+  const url = shellQuote(`https://${address}:2379`);
+  const curl = `curl -sS --fail-early -m ${5 * factor} -w '\\n' ${files.join(" ")} ${url}/health ${url}/metrics`;
   const text = await attempt(
     from.run(
       `[ ! -r ${shellQuote(etcdFiles.key)} ] || ${curl} 2>&1 | sed -nE '1p; /^etcd_(server|mvcc_db)_/p'`,

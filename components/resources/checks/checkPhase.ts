@@ -3,6 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { LIBRARY, RemoteHost, RoleScript, shellFile } from "../../host";
 import { hasEngine } from "../../host/hasEngine";
 import { hooksOf } from "../../host/hooks";
+import { Hosts } from "../../observe/hosts";
 import { RunningCluster } from "../../observe/runningCluster";
 import { oldestMaster } from "../../spec/hosts/origins";
 import type { HostSpec } from "../../spec/types";
@@ -38,12 +39,17 @@ export function checkPhase(
     { role, variables: {}, shell, shellAsChecksums: true },
     { parent },
   );
+  let said = "";
   const waiting = async (line: string): Promise<void> => {
     if (!(await engineRuns())) throw new Error("pulumi up was interrupted. Next: pulumi up");
-    new EngineReporter(parent).say(line);
+    if (line !== said) new EngineReporter(parent).say(line);
+    said = line;
   };
   const hooks = hooksOf(async () => {
-    const cluster = new RunningCluster(await hostsOf(check), { patience: 0 });
+    // The oldest node is asked first, as the others may still be joining.
+    const { access } = await hostsOf(check);
+    const hosts = [host, ...access.hosts.filter((other) => other.name !== host.name)];
+    const cluster = new RunningCluster(new Hosts({ ...access, hosts }), { patience: 0 });
     await check.run(cluster, waiting, host).finally(() => cluster.close());
   });
   const guard = hasEngine() ? { hooks, covers: () => undefined } : undefined;

@@ -16,7 +16,9 @@ export function judgeEtcd({ etcd, masters, etcdFiles }: Expected, seen: Inspecti
     return [warn("etcd", `not checked: ${why}`, "run it on a control plane node, with etcd=ADDRESS,...")];
   }
   const answers = etcd.map((address, i) => answerOf(address, seen.etcd[i] ?? ""));
-  const bad = answers.flatMap(({ address, problem }) => (problem ? `${address}: ${problem}` : []));
+  const bad = answers.flatMap(({ address, problem }) =>
+    problem !== undefined ? `${address}: ${problem}` : [],
+  );
   const [healthy, needed] = [etcd.length - bad.length, quorum(etcd.length)];
   const count = `${healthy} of ${etcd.length} members are healthy`;
   const logs =

@@ -57,7 +57,7 @@ export async function runChecks(
         cutSince = Infinity;
       const isOver = elapsed() >= Math.min(expected.deadline, cutSince + expected.cut);
       if (!failures[0] || isOver || failures.some(isHopeless)) return findings;
-      await waiting(`after ${Math.round(elapsed())} s: ${failures[0].check}: ${failures[0].seen}`);
+      await waiting(`${failures[0].check}: ${failures[0].seen}`);
       await clock.sleep(pause * 1000);
     }
   };

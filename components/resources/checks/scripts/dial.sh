@@ -10,7 +10,7 @@ dial() {
   proxy=$!
   while [ ! -S "$directory/socket" ] && kill -0 "$proxy"; do sleep 0.1; done
   awk '{ print "url = \"http://localhost" $0 "\"\noutput = " NR }' | (
-    cd "$directory" && curl -s --globoff --parallel --parallel-max 100 --max-time "$1" --unix-socket socket -K -
+    cd "$directory" && curl -qs --noproxy '*' --globoff --parallel --parallel-max 100 --max-time "$1" --unix-socket socket -K -
     grep -sH "" [0-9]*
   ) || true
   kill "$proxy" || true
