@@ -22,7 +22,7 @@ part=$(mktemp -d .build.XXXXXX)
 trap 'rm -rf "$part"' EXIT
 "$TSC" -p tsconfig.build.json --outDir "$part" >&2
 # By tar, as the cp of macOS has no --parents.
-find components ha charts policies -type f \( -name '*.sh' -o -name '*.gotmpl' -o -name charts.txt -o -path '*/rules/*.yaml' \
+find components ha charts policies -type f \( -name '*.sh' -o -name charts.txt -o -path '*/rules/*.yaml' \
   -o -name SHA256SUMS -o -name PulumiPolicy.yaml \) | tar -cf - -T - | tar -xf - -C "$part"
 node "$part/components/compat/oldPaths.js"
 # Pulumi compiles no TypeScript below node_modules.

@@ -84,7 +84,7 @@ export async function measureScript(lab: Lab, cpuMeter: CpuMeter, progress: Prog
   await renderByHand(lab, state.tools.bundle, folder);
   progress.begin("by-hand.sh");
   const usedCpu = cpuMeter.start();
-  const [output, total] = await timed(() => runScript(lab, folder, progress));
+  const [output, total] = await timed(() => runScript(lab, folder, state.tools.kubectl, progress));
   const cpu = usedCpu();
   progress.end("by-hand.sh");
   await writeFile(join(lab.dir, "by-hand.log"), output);
@@ -93,8 +93,8 @@ export async function measureScript(lab: Lab, cpuMeter: CpuMeter, progress: Prog
   return { total, cpu, steps };
 }
 
-function runScript(lab: Lab, folder: string, progress: Progress): Promise<string> {
-  const script = ["bash", join(__dirname, "by-hand", "by-hand.sh"), folder, BUNDLE_URL];
+function runScript(lab: Lab, folder: string, kubectl: string, progress: Progress): Promise<string> {
+  const script = ["bash", join(__dirname, "by-hand", "by-hand.sh"), folder, BUNDLE_URL, kubectl];
   const command = inLabNetwork(lab, "timeout", String(SCRIPT_TIMEOUT), ...script);
   return new Promise((resolve, reject) => {
     const child = spawn("nsenter", command, { stdio: ["ignore", "pipe", "pipe"] });

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # shellcheck disable=SC2154
 # Builds the lab's cluster as a very good operator would build it once: by one parallel script over ssh.
-#   by-hand.sh FOLDER BUNDLE_URL
+#   by-hand.sh FOLDER BUNDLE_URL KUBECTL
 # FOLDER was written by render.ts: the hosts' config files, without any key, and an inventory of the hosts.
 # Prints a line for each step: its name, start and end in milliseconds. README.md tells what the script leaves out, and why.
 set -euo pipefail
 
-readonly folder=$1 base=$2 began=${EPOCHREALTIME/./}
+readonly folder=$1 base=$2 kubectl=$3 began=${EPOCHREALTIME/./}
 here=$(cd "${BASH_SOURCE[0]%/*}" && pwd)
 readonly here pki=$folder/pki hosts=$folder/hosts
 # shellcheck source=/dev/null
@@ -77,6 +77,13 @@ etcd_cluster() {
   step etcd-health etcd_health
 }
 
+# The package's checks need Node.js, so they run on this machine, as in `pulumi up`.
+check() {
+  on "${masters[0]}" bash /root/by-hand/node.sh "$base" hand_over >"$state/admin.conf"
+  PATH=${kubectl%/*}:$PATH bash "$here/../../components/resources/checks/scripts/checks.sh" "$state/admin.conf" "${checks[@]}" \
+    etcd_ca="$pki/etcd-ca.crt" etcd_cert="$pki/admin.crt" etcd_key="$pki/admin.key"
+}
+
 finish() {
   local host
   # shellcheck disable=SC2046
@@ -99,7 +106,7 @@ main() {
   for host in "${masters[@]:1}"; do node "$host" admin & done
   for host in "${workers[@]}"; do node "$host" & done
   for job in $(jobs -p); do wait "$job"; done
-  step check on "${masters[0]}" bash /root/by-hand/node.sh "$base" check "${checks[@]}"
+  step check check
 }
 
 main

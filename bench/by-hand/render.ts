@@ -1,7 +1,7 @@
 import { copyFile, mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { parse, stringify } from "yaml";
-import { HaCluster, parseCluster, standaloneChecks, type Role } from "../../components";
+import { HaCluster, parseCluster, type Role } from "../../components";
 import { checksBeforeVip, vrrpPriority } from "../../components/resources/loadbalancer/keepalived";
 import { nodeLabels } from "../../components/resources/node/labels";
 import { BUNDLE_SERVER, type Lab } from "../../lab/lab";
@@ -44,10 +44,7 @@ export async function renderByHand(lab: Lab, bundle: string, folder: string): Pr
       await put(join(tree, "root/by-hand/artifacts"), artifacts(cluster, role, manifest), 0o644);
       for (const script of await readdir(join(__dirname, "hosts")))
         await copyFile(join(__dirname, "hosts", script), join(tree, "root/by-hand", script));
-      if (role === "master") {
-        await put(join(tree, "root/by-hand/network.yaml"), networkObjects(run), 0o600);
-        await put(join(tree, "root/by-hand/checks.sh"), standaloneChecks(), 0o600);
-      }
+      if (role === "master") await put(join(tree, "root/by-hand/network.yaml"), networkObjects(run), 0o600);
     }
   }
   await put(join(folder, "inventory"), inventory(cluster, run), 0o600);

@@ -1,6 +1,6 @@
 /** Exports of earlier releases that the package no longer needs. Programs may still use them: test/releases holds them to that. */
 import type * as pulumi from "@pulumi/pulumi";
-import { CHECK_SCRIPTS, CHECK_VARIABLES } from "../resources/checks/scripts";
+import * as checks from "./checks";
 import type { RoleScript } from "../host/roleScript";
 import { scriptOfRole, type RoleArgs } from "../host/scriptOfRole";
 import * as grafana from "../addons/monitoring/dashboards";
@@ -23,10 +23,19 @@ export function roleScript(
   parent: pulumi.Resource,
 ): RoleScript {
   // Callers of this function know the checks as shell files that need no variables.
-  const hasChecks = args.shell.some((file) => CHECK_SCRIPTS.includes(file));
-  const variables = { ...(hasChecks && CHECK_VARIABLES), ...args.variables };
+  const hasChecks = args.shell.some((file) => checks.SCRIPTS.includes(file));
+  const variables = { ...(hasChecks && checks.VARIABLES), ...args.variables };
   return scriptOfRole(name, cluster, { ...args, variables }, parent);
 }
+
+/** @deprecated Use `ClusterChecks`. On a host, the phase `check` of these files checks only the API and the nodes, and warns of that. */
+export const CHECK_SCRIPTS = checks.SCRIPTS;
+
+/** @deprecated `CHECK_SCRIPTS` need no variables. */
+export const CHECK_VARIABLES = checks.VARIABLES;
+
+/** @deprecated Use `ClusterChecks` or `ha health`. On a machine without Node.js and this package, the script checks only the API and the nodes. */
+export const standaloneChecks = checks.standalone;
 
 /** @deprecated Join `artifactBase(source)` and the artifact's path with a slash. */
 export function artifactUrl(source: ArtifactSource, artifact: Pick<BinaryArtifact, "path">): string {

@@ -57,8 +57,8 @@ export type Phase = "stage" | "apply" | "network" | "check" | "remove_lost" | "r
 /** Phases that run when the resource of another phase is deleted: `wipe` when the host has left the config, `release` with `pulumi destroy`. */
 const ON_DELETE: Partial<Record<Phase, "wipe" | "release">> = { stage: "wipe", remove: "release" };
 
-/** Phases in which a host joins, changes or leaves. */
-const GUARDED: readonly Phase[] = ["apply", "remove_lost", "remove"];
+/** Phases in which a host joins, changes or leaves, and those whose work is done by their hooks. */
+const GUARDED: readonly Phase[] = ["apply", "remove_lost", "remove", "network", "check"];
 
 /** Options that keep a dead host's resources as they are. When its lines leave the config, Pulumi forgets them without a call to the host. */
 const UNTOUCHED: pulumi.CustomResourceOptions = { ignoreChanges: ["*"], retainOnDelete: true };

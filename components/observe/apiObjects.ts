@@ -49,7 +49,8 @@ export function isOutOfService({ key, value }: Taint): boolean {
   return key === OUT_OF_SERVICE.key && value === OUT_OF_SERVICE.value;
 }
 
-function nodeOf(object: NodeObject): Node {
+/** What the planner reads of a node. */
+export function nodeOf(object: NodeObject): Node {
   const { metadata, spec, status } = object;
   const ready = conditionOf(object, "Ready");
   return {

@@ -93,9 +93,9 @@ export async function readReplicas(kube: Kube, all: readonly Backend[]): Promise
 }
 
 /** A sentence for each Service of webhooks and APIServices that has no ready endpoint. */
-export async function backendsDown(kube: Kube): Promise<string[]> {
+export async function backendsDown(kube: Kube, conversions = false): Promise<string[]> {
   const groups = new Map<string, Backend[]>();
-  for (const backend of await readBackends(kube, false)) {
+  for (const backend of await readBackends(kube, conversions)) {
     const key = JSON.stringify([backend.service.namespace, backend.service.name, backend.closed]);
     groups.set(key, [...(groups.get(key) ?? []), backend]);
   }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # shellcheck disable=SC2034
-# Runs on a master or a worker: node.sh BASE prepare [admin] | init | join | check [NAME=VALUE ...]
+# Runs on a master or a worker: node.sh BASE prepare [admin] | init | join | hand_over
 set -euo pipefail
 BASE=$1
 # shellcheck source=bench/by-hand/hosts/fetch.sh
@@ -75,10 +75,10 @@ wake_kubelet() {
   [ -e /var/lib/kubelet/pki/kubelet-client-current.pem ] || systemctl restart kubelet
 }
 
-# check [NAME=VALUE ...]: deletes all join tokens, then runs the package's checks with these parameters.
-check() {
+# hand_over: deletes all join tokens, and prints the kubeconfig for the checks.
+hand_over() {
   kubectl -n kube-system delete secrets --field-selector type=bootstrap.kubernetes.io/token >/dev/null
-  bash "$HERE/checks.sh" "$KUBECONFIG" "$@"
+  cat "$KUBECONFIG"
 }
 
 shift

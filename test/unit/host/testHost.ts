@@ -11,7 +11,6 @@ const COMMON = [
   "originals.sh",
   "trial.sh",
   "tenants.sh",
-  "quorum.sh",
   "preflight.sh",
   "outbound.sh",
   "egress.sh",
