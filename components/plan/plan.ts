@@ -81,7 +81,7 @@ export function refusalText(refusals: readonly Refusal[]): string {
 
 function repairSteps({ wanted, seen, membership }: HostChange): Step[] {
   const own = new Set(namesIn(wanted.hosts.filter(isNode)));
-  for (const name of [...membership.halfRemoved, ...wanted.unbuilt]) own.delete(name);
+  for (const name of [...membership.halfRemoved, ...namesIn(membership.joining)]) own.delete(name);
   const waiting = new Set(namesIn(seen.surveys?.filter(({ parts }) => parts.includes("node")) ?? []));
   // A cordoned node that still has to restart stays so, and goes first. The room of the others is needed for the pods of the next.
   const closed = (seen.nodes ?? []).filter(

@@ -121,6 +121,14 @@ describe("faults that the simulator has found", () => {
     await simulate({ ...STACKED, workers: 1, apps: ["web"] }, events);
   });
 
+  it("uncordons a node that has joined in a killed run", async () => {
+    await simulate(STACKED, [
+      { is: "add worker" },
+      killed("up", "checked"),
+      { ...killed("reboot", "cordon w3"), pick: "w3" },
+    ]);
+  });
+
   it("catches up with a state that is two minor versions old", async () => {
     const kinds = ["upgrade", "up", "upgrade", "upgrade", "up", "older state"] as const;
     assert.deepEqual(await refusalsOf(STACKED, ...kinds.map((is) => ({ is }))), []);
