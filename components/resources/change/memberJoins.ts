@@ -14,7 +14,7 @@ export function guardOfMembers(args: LockArgs, resource: pulumi.Resource): Phase
   if (!lock) return undefined;
   const goal = { ...wantedOf(args.cluster), stored: storedHosts };
   const prepare = (held?: Lock): Promise<void> =>
-    withRun(resource, { ...args, lock: held, patience: 0 }, (run) => prepareJoins(run, goal));
+    withRun(resource, { ...args, lock: held, patience: held ? 10 : 0 }, (run) => prepareJoins(run, goal));
   let done: Promise<void> | undefined;
   const hooks = hooksOf(() => (done ??= guard ? lock.during(prepare) : prepare()));
   return { hooks: joinedHooks(guard?.hooks, hooks) ?? hooks, covers: (phase) => guard?.covers(phase) };

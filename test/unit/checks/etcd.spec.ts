@@ -53,6 +53,11 @@ describe("the checks of etcd", () => {
       "fail etcd-members: etcd lists 4 members, the config 3",
       listing(false, false, false, false),
     ],
+    [
+      "fail if the members can't be listed",
+      /^fail etcd-members: .*timeout/,
+      (cluster) => (cluster.observation = { problem: "timeout" }),
+    ],
     ["fail for a learner", /^fail etcd-members: .*learner/, listing(false, false, true)],
     [
       "warn if the members are unknown",

@@ -49,7 +49,7 @@ saved_before() {
   [ -n "$BACKUP_STORE" ] || return 0
   error=$LOG_DIR/newest-copy
   newest=$("$BACKUP_PROGRAM" newest 2>"$error") || die "the remote store can't be asked whether this cluster had data before: $(cat "$error")" \
-    "it is down, or etcd.backup is wrong" "repair it, then pulumi up again; or, for a new cluster: ha rebuild --empty"
+    "it is down, or etcd.backup is wrong" "repair it, then pulumi up again; or, for a new cluster, build it without the remote store and add that afterwards"
   echo "$newest"
 }
 
