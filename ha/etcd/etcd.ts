@@ -54,9 +54,7 @@ export function addEtcd(program: Command): void {
       "\nEnough other members for a quorum must be healthy. If the command is interrupted, run it again." +
         "\n\nExample:\n  $ ha etcd rejoin e2",
     )
-    .action((host: string, _, command: Command) =>
-      run(command, (...call) => rejoin(host, ...call)),
-    );
+    .action((host: string, _, command: Command) => run(command, (...call) => rejoin(host, ...call)));
 }
 
 type Work = (members: QueriedMember[], options: Options, progress: Progress, hosts: Hosts) => Promise<void>;

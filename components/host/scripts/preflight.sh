@@ -180,6 +180,13 @@ claim() {
   printf '%s\n' "${param[cluster]}" | put_file "$STATE_DIR/cluster" 0644
 }
 
+# require_claim: ends with an error if this host was wiped after its phase `stage`, which Pulumi then does not repeat.
+require_claim() {
+  [ -e "$STATE_DIR/cluster" ] || die "this host was wiped, but the stack's state takes it for prepared" \
+    "its entry was put back after a pulumi up that ended during the wipe" \
+    "write 'lost: true' into the entry of ${param[host]} and run pulumi up; then delete 'lost: true', and it joins again"
+}
+
 # has_other_role: true if another role has claimed this host too; sets `other_state` to the directory with its notes.
 has_other_role() {
   for other_state in /var/lib/ha-kubernetes{,-loadbalancer}; do

@@ -60,7 +60,10 @@ describe("the checks as a file, with a kubeconfig for a real API server", () => 
   });
 
   it("check the nodes on a machine without the package, and warn of that", () => {
-    const script = readFileSync(join(__dirname, "../../../components/resources/checks/scripts/checks.sh"), "utf8");
+    const script = readFileSync(
+      join(__dirname, "../../../components/resources/checks/scripts/checks.sh"),
+      "utf8",
+    );
     assert.equal(run(script, "--fast", "nodes=w1,w2").status, 1);
     const { status, found } = run(script);
     assert.equal(status, 0);

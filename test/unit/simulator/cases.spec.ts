@@ -129,6 +129,34 @@ describe("faults that the simulator has found", () => {
     ]);
   });
 
+  it("names the way out for a host whose entry returns after a killed wipe", async () => {
+    const events: Event[] = [
+      { is: "replace", pick: "e3" },
+      killed("up", "wipe e3"),
+      { is: "take back" },
+      { is: "restore", pick: 1 },
+    ];
+    assert.ok(
+      (await refusalsOf({ ...EXTERNAL, members: 5 }, ...events)).includes("reinstalled host joins later"),
+    );
+  });
+
+  it("names the way out if the node of a leaving host has a snapshot's API server", async () => {
+    const refusals = await refusalsOf(
+      { layout: "compact", members: 5, workers: 3, apps: [] },
+      { is: "upgrade" },
+      { is: "up" },
+      { is: "restore", pick: 3 },
+      { is: "replace", pick: "m2" },
+      { is: "replace dead in place", pick: "m4" },
+      { is: "restore", pick: 4 },
+      { is: "older state", pick: 1 },
+      { is: "dies for good", pick: "m1" },
+      { is: "restore" },
+    );
+    assert.ok(refusals.includes("old node keeps the add-ons"));
+  });
+
   it("catches up with a state that is two minor versions old", async () => {
     const kinds = ["upgrade", "up", "upgrade", "upgrade", "up", "older state"] as const;
     assert.deepEqual(await refusalsOf(STACKED, ...kinds.map((is) => ({ is }))), []);

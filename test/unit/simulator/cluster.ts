@@ -181,7 +181,7 @@ export class ModelCluster extends ModelObserver implements Cluster {
     const other = objects.nodes.find(({ api = staged.kubernetes }) => api !== staged.kubernetes);
     if (other)
       throw new Error(
-        `kubeadm does not upgrade the add-ons: ${other.name} have not been upgraded. Next: kubectl get nodes; remove it, then pulumi up again`,
+        `kubeadm does not upgrade the add-ons: ${other.name} have not been upgraded. Next: kubectl delete node NAME, then pulumi up again`,
       );
     await this.write("add-ons", () =>
       Object.assign(objects, { addOns: staged.kubernetes, upgrading: false }),

@@ -19,7 +19,7 @@ const ADVICE: readonly Advice[] = [
   ],
   [
     "reinstalled host joins later",
-    /write `lost: true` into the entry of (\w+) and run/,
+    /write .lost: true. into the entry of (\w+) and run/,
     (site, [name = ""]) => site.giveUp(name),
   ],
   ["new host joins later", /first run pulumi up without the entry of (\w+)/, withoutHosts],
@@ -50,6 +50,7 @@ const ADVICE: readonly Advice[] = [
   ["gate", /can't be taken out of service.*Next: ha health/, gate],
   ["wiped by another state", /(\w+) is not part of the cluster.*or write `lost: true`/, giveUpOrNewest],
   ["control plane of another state", /hosts can't be read.*get the newest config and state/, healthOrNewest],
+  ["old node keeps the add-ons", /add-ons: (\w+) have not been upgraded.*delete node/, deleteOtherNode],
   ["dead host", /start (the host|them)/, health],
   ["other failure", /ha health|ha etcd status/, health],
 ];
@@ -190,6 +191,12 @@ function giveUpOrNewest(site: Site, [name = ""]: string[]) {
 
 async function healthOrNewest(site: Site) {
   if (!(await health(site)) && site.world.hasApi()) site.getOtherState();
+}
+
+async function deleteOtherNode(site: Site, [name = ""]: string[]) {
+  const { objects } = site.world;
+  if (site.entry(name)) await health(site);
+  else objects.nodes = objects.nodes.filter((node) => node.name !== name);
 }
 
 function oneMinor(site: Site, [running = ""]: string[]) {

@@ -38,7 +38,7 @@ const BARRED_AGAIN: [Shape, Event[]] = [
   [{ is: "remove", pick: "w1" }, { is: "up" }, { is: "add again" }, { is: "up" }, { is: "restore", pick: 2 }],
 ];
 
-/** Refusals that 2,000 sequences may miss. cases.spec.ts reaches the first six; the others are last guards behind earlier refusals. */
+/** Refusals that 2,000 sequences may miss. cases.spec.ts reaches the first seven; the others are last guards behind earlier refusals. */
 const RARE = [
   "new host joins later",
   "control plane behind a kubelet",
@@ -46,6 +46,7 @@ const RARE = [
   "wiped by another state",
   "control plane of another state",
   "hosts leave during an upgrade",
+  "old node keeps the add-ons",
   "removed node",
   "claims not listed",
   "join before publishing",

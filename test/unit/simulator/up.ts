@@ -265,7 +265,10 @@ async function apply(process: Process, { config, state }: Stack, host: Entry, ho
   if (stored.applied === stored.staged) return;
   process.lock(active(config));
   if (host.role === world.etcdRole) await hook();
-  if (!login(world, host).staged) throw new Error(`${host.name}: phase apply fails, as nothing is staged`);
+  if (!login(world, host).staged)
+    throw new Error(
+      `this host was wiped. Next: write 'lost: true' into the entry of ${host.name} and run pulumi up`,
+    );
   await (host.role === "etcd" ? applyEtcd : applyNode)(process, host);
   state.hosts[host.name] = { ...stored, applied: stored.staged };
 }

@@ -28,6 +28,7 @@ phase_stage() {
 }
 
 phase_apply() {
+  require_claim
   secrets=$(cat)
   fetch_manifest
   # First, as the cluster's keys may have changed since this master was removed.

@@ -56,5 +56,5 @@ upgrade_phase() {
     die "kubeadm upgrade apply phase $1 failed: $(kubeadm_error)" "the API was not ready, or an edit of that add-on" "ha health, then pulumi up again"
   echo "$attempt_output"
   [[ $attempt_output != *"have not been upgraded"* ]] || die "kubeadm does not upgrade the add-ons: $(tail -n 1 <<<"$attempt_output" | cut -c1-300)" \
-    "a control plane node that is not in the config runs another version" "kubectl get nodes; remove it, then pulumi up again"
+    "a control plane node that is not in the config runs another version" "kubectl delete node NAME, then pulumi up again"
 }

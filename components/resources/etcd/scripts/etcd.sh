@@ -41,6 +41,7 @@ phase_stage() {
 
 # Makes a new host a member of a running cluster, one host after the other. Whatever needs the restart of a member is left to its turn (change.sh).
 phase_apply() {
+  require_claim
   read_inputs
   [ ! -e "$STATE_DIR/etcd-served" ] || tell running yes
   if inputs_changed || member_has_left; then

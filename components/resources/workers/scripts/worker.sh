@@ -13,6 +13,7 @@ phase_stage() {
 }
 
 phase_apply() {
+  require_claim
   at_end+=(worker_forget)
   receive_secrets
   worker_kubeconfig "{\"client-certificate\": \"$RUN/joiner.crt\", \"client-key\": \"$RUN/joiner.key\"}" | put_file "$RUN/joiner.conf" 0600
