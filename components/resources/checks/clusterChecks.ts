@@ -1,14 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
 import { fingerprint } from "../../objects/fingerprint";
 import { inspecting } from "../../observe/inspector";
+import type { RunningCluster } from "../../observe/runningCluster";
 import { artifactManifest } from "../../spec/artifacts";
 import { pageSamples } from "../../spec/services";
 import { databaseClass } from "../../spec/storageClasses";
-import type { ClusterSpec, StorageSpec } from "../../spec/types";
+import type { ClusterSpec, HostSpec, StorageSpec } from "../../spec/types";
 import { checkPhase } from "./checkPhase";
 import { expectedOf } from "./expected";
 import { checkParameters } from "./parameters";
-import { findingLines, runChecks, verdictLine } from "./runChecks";
+import { findingLines, runChecks, verdictLine, type Waiting } from "./runChecks";
 
 /** Arguments of {@link ClusterChecks}. */
 export interface ClusterChecksArgs {
@@ -77,16 +78,7 @@ export class ClusterChecks extends pulumi.ComponentResource {
         after: args.after,
         phase: "check",
         parameters,
-        async run(running, waiting, host) {
-          const findings = await inspecting(running, (from) =>
-            runChecks(from, expectedOf(parameters), waiting),
-          );
-          const input = findingLines(findings) + verdictLine(findings);
-          const remote = running.hosts.named(host.name);
-          // Its connection may have ended while the checks waited.
-          remote.close();
-          await remote.run("cat >/run/ha-kubernetes-findings", { input });
-        },
+        run: (running, waiting, host) => leaveFindings(running, parameters, waiting, host),
       },
       this,
     );
@@ -94,4 +86,20 @@ export class ClusterChecks extends pulumi.ComponentResource {
     this.ready = [check];
     this.registerOutputs();
   }
+}
+
+/** Runs the checks, and leaves their findings for the phase on that host. */
+async function leaveFindings(
+  cluster: RunningCluster,
+  parameters: Record<string, string>,
+  waiting: Waiting,
+  { name }: HostSpec,
+): Promise<void> {
+  const findings = await inspecting(cluster, (from) => runChecks(from, expectedOf(parameters), waiting));
+  const remote = cluster.hosts.named(name);
+  // Its connection may have ended while the checks waited.
+  remote.close();
+  await remote.run("cat >/run/ha-kubernetes-findings", {
+    input: findingLines(findings) + verdictLine(findings),
+  });
 }

@@ -13,6 +13,7 @@ describe("start and restart of an etcd member", () => {
     host.fake("etcdctl", "! grep -q bad /var/etcd/etcd.yaml");
     host.fake("etcd", "echo etcd Version: 3.6.14");
     host.write(UNIT, "unit");
+    host.write("/var/lib/ha-kubernetes/cluster", "id");
     host.write("/var/lib/ha-kubernetes/installed/etcd", "sum");
     host.write("/var/etcd/etcd.yaml", "config");
     host.write("/var/etcd/etcdctl.env", "");
