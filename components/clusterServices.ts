@@ -11,14 +11,15 @@ import { tolerationsOf } from "./spec/hosts/taints";
 import type { ScrapeTarget } from "./spec/scrapeTarget";
 import { anySample } from "./spec/services";
 import { databaseClass } from "./spec/storageClasses";
-import type { ClusterSpec } from "./spec/types";
+import type { ClusterSpec, ServicesSpec } from "./spec/types";
 import { MONITORING_NAMESPACE } from "./spec/wellKnown";
 import { Storage } from "./addons/storage";
 import { controlPlaneWorks, workerNodes } from "./spec/hosts/roles";
 
 /** Arguments of {@link clusterServices}. */
 export interface ClusterServicesArgs {
-  readonly cluster: ClusterSpec;
+  /** Only the services, if another tool has built the cluster. */
+  readonly cluster: ServicesSpec & Partial<ClusterSpec>;
   /** Values of the secret config keys that the cluster names. */
   readonly secrets: NamedSecrets | undefined;
   readonly cephChart: ChartFile | undefined;
@@ -45,8 +46,8 @@ export function clusterServices(
   { cluster, secrets, cephChart, nfsChart, scrapeTargets, after }: ClusterServicesArgs,
   opts: pulumi.ComponentResourceOptions,
 ): ClusterServices {
-  const { monitoring, logs, backup, samples } = cluster;
-  const common = { secrets, controlPlaneWorks: controlPlaneWorks(cluster), after };
+  const { monitoring, logs, backup, samples, hosts, endpoint, network } = cluster;
+  const common = { secrets, controlPlaneWorks: hosts && controlPlaneWorks({ hosts }), after };
   const storage = new Storage(
     `${name}-storage`,
     {
@@ -54,7 +55,7 @@ export function clusterServices(
       storage: cluster.storage,
       cephChart,
       nfsChart,
-      tolerations: tolerationsOf(workerNodes(cluster)),
+      tolerations: tolerationsOf(hosts ? workerNodes({ hosts }) : []),
     },
     opts,
   );
@@ -90,7 +91,9 @@ export function clusterServices(
       )
     : undefined;
   const logStack = logs.enabled ? new Logs(`${name}-logs`, { ...stackArgs, logs }, opts) : undefined;
-  const workloadBackup = backup && new WorkloadBackup(`${name}-backup`, { ...common, backup, cluster }, opts);
+  const egress = endpoint && network && { ...cluster, endpoint, network };
+  const workloadBackup =
+    backup && new WorkloadBackup(`${name}-backup`, { ...common, backup, cluster: egress }, opts);
   const samplesStack = anySample(samples)
     ? new Samples(
         `${name}-sample`,

@@ -10,7 +10,7 @@ import { clusterSchema } from "./schema";
 import { BUNDLE_ONLY_VERSIONS, PINNED_VERSIONS, versionsFor } from "./versions";
 
 /** The part of JSON Schema that the config's schema uses; `absent` is ours. */
-interface Part {
+export interface Part {
   readonly type?: string;
   readonly description?: string;
   readonly absent?: string;
@@ -155,7 +155,8 @@ function typeName(part: Part): string {
   return bounded ? `${name}, ${part.minimum} to ${part.maximum}` : name;
 }
 
-function defaultOf(part: Part, required: boolean): string {
+/** What holds without a key, or "required"; empty for a group whose keys have their own defaults. */
+export function defaultOf(part: Part, required: boolean): string {
   if (part.absent !== undefined) return part.absent;
   if (required) return "required";
   if (part.properties !== undefined) return (part.required ?? []).length > 0 ? "required" : "";

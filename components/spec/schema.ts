@@ -92,7 +92,7 @@ export const servicesSchema = clusterSchema
     samples: true,
     backup: true,
   })
-  .extend({ versions: z.strictObject(addOnVersionKeys).optional() })
+  .extend({ versions: z.strictObject(addOnVersionKeys).optional().meta(about("Versions of the add-ons.")) })
   .meta({ title: "services" });
 
 /** These sections with all defaults that don't depend on the profile. */
