@@ -2,6 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { backupTargets, WorkloadBackup } from "./addons/backup";
 import type { ChartFile } from "./charts";
 import { Logs, logTargets, lokiAddress } from "./addons/logs";
+import { Metallb } from "./addons/metallb";
 import { MetricsServer, Monitoring } from "./addons/monitoring";
 import { monitoringNamespace } from "./objects/namespace";
 import { objectOptions } from "./objects/objectOptions";
@@ -39,7 +40,7 @@ export interface ClusterServices {
   readonly backupRepositoryPassword?: pulumi.Output<string>;
 }
 
-/** Installs the services that are enabled in a cluster's config: storage, monitoring, logs, backup and samples. */
+/** Installs the services that are enabled in a cluster's config: storage, MetalLB, monitoring, logs, backup and samples. */
 export function clusterServices(
   name: string,
   { cluster, secrets, cephChart, nfsChart, scrapeTargets, after }: ClusterServicesArgs,
@@ -59,6 +60,8 @@ export function clusterServices(
     opts,
   );
   const afterStorage = [...after, ...storage.ready];
+  const metallb =
+    cluster.metallb && new Metallb(`${name}-metallb`, { ...common, metallb: cluster.metallb }, opts);
   const metricsServer = monitoring.metricsServer
     ? new MetricsServer(
         `${name}-metrics-server`,
@@ -83,7 +86,9 @@ export function clusterServices(
             ...scrapeTargets,
             ...logTargets(logs, MONITORING_NAMESPACE),
             ...backupTargets(backup),
+            ...(metallb?.scrapeTargets ?? []),
           ],
+          kubeProxy: cluster.network.proxyMode !== "none",
           loki: lokiAddress(logs, MONITORING_NAMESPACE),
         },
         opts,
@@ -98,7 +103,7 @@ export function clusterServices(
         opts,
       )
     : undefined;
-  const services = [storage, metricsServer, monitoringStack, logStack, workloadBackup, samplesStack];
+  const services = [storage, metallb, metricsServer, monitoringStack, logStack, workloadBackup, samplesStack];
   return {
     ready: services.flatMap((service) => service?.ready ?? []),
     grafanaPassword: monitoringStack?.grafanaPassword,

@@ -24,6 +24,7 @@ const KEYED = {
   velero: ["Velero", "docker.io/velero/velero:v", "1.18.3"],
   // 1.14 is the line that goes with Velero 1.18.
   veleroPluginForAws: ["Velero's plugin for S3", "docker.io/velero/velero-plugin-for-aws:v", "1.14.3"],
+  metallb: ["MetalLB", "quay.io/metallb/speaker:v", "0.16.2"],
 } as const;
 
 /** With the samples' images, which have their keys in section `samples`: nginx's stable branch, and long-term branches of the databases. */
@@ -60,6 +61,12 @@ export function pinnedVersion(addOn: AddOn): string {
 /** The exact reference of an add-on's image. */
 export function imageOf(addOn: AddOn, section: Versioned = {}): string {
   return IMAGES[addOn][1] + versionOf(addOn, section);
+}
+
+/** MetalLB's two images, which have one version. */
+export function metallbImages(section: Versioned): Record<"controller" | "speaker", string> {
+  const speaker = imageOf("metallb", section);
+  return { controller: speaker.replace("/speaker:", "/controller:"), speaker };
 }
 
 /** The version of an add-on in a section. */

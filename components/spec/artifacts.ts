@@ -30,7 +30,10 @@ export interface ArtifactManifest {
 
 /** Parts of a cluster that decide its artifacts. */
 export type ArtifactInputs = Pick<ClusterSpec, "versions" | "architecture" | "artifacts" | "topology"> &
-  ServiceInputs & { readonly network: Pick<ClusterSpec["network"], "cni"> };
+  ServiceInputs & {
+    readonly network: Pick<ClusterSpec["network"], "cni"> &
+      Partial<Pick<ClusterSpec["network"], "proxyMode">>;
+  };
 
 /** Plugins that Calico, kube-router and the kubelet call; the archive's other ones stay out. */
 const CNI_PLUGINS = ["bandwidth", "bridge", "host-local", "loopback", "portmap", "tuning"];
@@ -50,7 +53,7 @@ export function artifactManifest(inputs: ArtifactInputs): ArtifactManifest {
   const stacked = topology === "stacked";
   const services = serviceImages(inputs);
   const nodeImages = [
-    `registry.k8s.io/kube-proxy:v${v.kubernetes}`,
+    ...(inputs.network.proxyMode === "none" ? [] : [`registry.k8s.io/kube-proxy:v${v.kubernetes}`]),
     `registry.k8s.io/pause:${v.pause}`,
     `registry.k8s.io/coredns/coredns:v${v.coredns}`,
     CHECK_IMAGE,

@@ -3,7 +3,9 @@ import { ifAccepted } from "./acceptedParts";
 import { bgpRule, bgpSchema } from "./bgp";
 import { cidrSize, contains, nodeBlocks, overlaps, parseCidr, parseIpv4 } from "./cidr";
 import { nameOf } from "./hosts/hosts";
+import type { Problem } from "./problems";
 import type { ProfileName } from "./profiles";
+import type { ClusterRecord } from "./record/record";
 import { error, nodeCount, plural, warning, type Rule, type RuleProblem } from "./rules";
 import type { ClusterConfig } from "./schema";
 import { about, text, type DeepReadonly } from "./schemaHelpers";
@@ -62,10 +64,14 @@ export const networkSchema = z
       .meta(about("Addresses of Services, a /12 to a /28; can't be changed later.")),
     dnsDomain: text(checkDnsName).default("cluster.local").meta(about("DNS domain of Services.")),
     proxyMode: z
-      .enum(["iptables", "ipvs", "nftables"])
+      .enum(["iptables", "ipvs", "nftables", "none"])
       // kube-proxy's own default; nftables wants kernel 5.13 (pkg/util/kernel) and Calico's nftables dataplane.
       .default("iptables")
-      .meta(about("How kube-proxy programs Services; ipvs is deprecated upstream since 1.35 (KEP-5495).")),
+      .meta(
+        about(
+          "How kube-proxy programs Services; ipvs is deprecated upstream since 1.35 (KEP-5495). With `cni: none`, `none` [leaves kube-proxy out](networks.md#without-kube-proxy).",
+        ),
+      ),
     encapsulation: z
       .enum(ENCAPSULATIONS.calico)
       .optional()
@@ -137,7 +143,7 @@ function* outsideOfHosts(config: ClusterConfig, key: "podCidr" | "serviceCidr"):
 }
 
 /** Addresses and names of hosts, each after its owner. */
-function addressesInUse({ endpoint, ssh, hosts }: ClusterConfig): [owner: string, address: string][] {
+export function addressesInUse({ endpoint, ssh, hosts }: ClusterConfig): [owner: string, address: string][] {
   const all: [string, () => string | undefined][] = [
     ["the API endpoint", () => endpoint.address],
     ["the jump host", () => ssh.jump?.address],
@@ -215,6 +221,10 @@ function* choices(config: ClusterConfig): Generator<RuleProblem> {
     const cure = `write one of ${offered.join(", ")}, or leave it out`;
     yield error("network.encapsulation", encapsulation, `is not offered by ${cni}`, cure);
   }
+  if (proxyMode === "none" && cni !== "none") {
+    const cure = "delete it, or write network.cni: none and install a pod network that replaces kube-proxy";
+    yield error("network.proxyMode", proxyMode, `would leave Services unreachable with ${cni}`, cure);
+  }
   if (proxyMode === "ipvs") {
     const message = "is deprecated since Kubernetes 1.35 and off by default from 1.40 on (KEP-5495)";
     yield warning("network.proxyMode", proxyMode, message, "write nftables or iptables");
@@ -224,4 +234,21 @@ function* choices(config: ClusterConfig): Generator<RuleProblem> {
     const message = `connects each of ${nodes} nodes with each by BGP, which is known to hold to ${MESH_NODES_MAX}`;
     yield warning("network.cni", cni, message, "write calico");
   }
+}
+
+/** kube-proxy and a pod network that replaces it would both forward Services for a while, or neither would. */
+export function kubeProxyChange(
+  { settings }: ClusterRecord,
+  { network }: { network: NetworkSpec },
+): Problem[] {
+  const { "network.proxyMode": was = network.proxyMode } = settings;
+  if ((was === "none") === (network.proxyMode === "none")) return [];
+  return [
+    {
+      path: "network.proxyMode",
+      value: network.proxyMode,
+      message: `was ${was}, and up can't ${was === "none" ? "add" : "remove"} kube-proxy on a running cluster`,
+      cure: "take the change back, or build a new cluster beside this one",
+    },
+  ];
 }

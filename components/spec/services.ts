@@ -1,6 +1,7 @@
 import {
   ADD_ONS,
   imageOf,
+  metallbImages,
   versionsAmong,
   type AddOn,
   type AddOnVersions,
@@ -40,7 +41,10 @@ export const ALERTMANAGER_REPLICAS = 3;
 export const LOKI_REPLICAS_WITH_S3 = 3;
 
 /** Parts of a cluster that decide which services run on it. */
-export type ServiceInputs = Pick<ClusterSpec, "storage" | "monitoring" | "logs" | "samples" | "backup">;
+export type ServiceInputs = Pick<
+  ClusterSpec,
+  "storage" | "monitoring" | "logs" | "samples" | "backup" | "metallb"
+>;
 
 /** Whether any sample is on. */
 export function anySample(samples: ClusterSpec["samples"]): boolean {
@@ -57,7 +61,7 @@ export function pageSamples({ webApp, distributedApp, nginxHa }: ClusterSpec["sa
 }
 
 /** Images of the services that are on, as exact references: those on every node, and those on workers only. */
-export function serviceImages({ storage, monitoring, logs, samples, backup }: ServiceInputs): {
+export function serviceImages({ storage, monitoring, logs, samples, backup, metallb }: ServiceInputs): {
   node: string[];
   worker: string[];
 } {
@@ -80,6 +84,7 @@ export function serviceImages({ storage, monitoring, logs, samples, backup }: Se
       ...(pageSamples(samples).length > 0 ? [samples.nginxImage] : []),
       ...(samples.mysql.enabled ? [samples.mysql.image] : []),
       ...images(backup !== undefined, backup, "velero", "veleroPluginForAws"),
+      ...(metallb ? Object.values(metallbImages(metallb)) : []),
     ],
   };
 }

@@ -21,12 +21,15 @@ describe("versions in a cluster", () => {
     it(`reach the pods of every add-on, and the hosts fetch just these images (${store})`, async () => {
       const versions = Object.fromEntries(KEYED_ADD_ONS.map((addOn) => [addOn, "9.8.7"]));
       const logs = { enabled: true, store };
-      const cluster = parseCluster(written("large", (config) => Object.assign(config, { versions, logs })));
+      const metallb = { addresses: ["192.168.10.240"] };
+      const cluster = parseCluster(
+        written("large", (config) => Object.assign(config, { versions, logs, metallb })),
+      );
       const objects = JSON.stringify((await build(cluster)).all.map(({ inputs }) => reveal(inputs)));
       const fetched = artifactManifest(cluster).images.worker;
       const ofAddOns = fetched.filter((image) => image.endsWith("9.8.7"));
-      // All but the other store of logs.
-      assert.equal(ofAddOns.length, KEYED_ADD_ONS.length - 1);
+      // All but the other store of logs, and MetalLB has two images.
+      assert.equal(ofAddOns.length, KEYED_ADD_ONS.length);
       for (const image of ofAddOns) assert.ok(objects.includes(image), image);
       for (const [, image = ""] of objects.matchAll(/"image":"([^"]+)"/g))
         assert.ok(fetched.includes(image), image);

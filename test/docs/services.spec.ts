@@ -22,7 +22,7 @@ const wordsOfLines = (file: string, pattern: RegExp) =>
     .map((line) => line.match(/\w[\w-]*/g) ?? []);
 
 /** The jobs whose rules are not always there. */
-const ALL = [{ job: "velero" }, { job: "log-collector" }];
+const ALL = [{ job: "velero" }, { job: "log-collector" }, { job: "metallb-speaker" }];
 
 describe("pages of the services", () => {
   it("name every alert in the line of its file, and no other", () => {

@@ -1,13 +1,13 @@
 import * as kubernetes from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { privilegedNamespace } from "../../objects/namespace";
-import { allowOnlyIngress } from "../../objects/networkPolicy";
+import { allowOnlyMetrics } from "../../objects/networkPolicy";
 import { objectOptions } from "../../objects/objectOptions";
 import { policyExceptions } from "../../objects/policyExceptions";
 import { s3Credentials } from "../../objects/s3";
 import type { NamedSecrets } from "../../objects/secrets";
 import type { BackupSpec, ClusterSpec } from "../../spec/types";
-import { BACKUP_NAMESPACE, MONITORING_CLIENTS, MONITORING_NAMESPACE, VELERO } from "../../spec/wellKnown";
+import { BACKUP_NAMESPACE, VELERO } from "../../spec/wellKnown";
 import { customResources } from "./customResources";
 import { podEgress } from "./egress";
 import { METRICS_PORT } from "./names";
@@ -50,8 +50,7 @@ export class WorkloadBackup extends pulumi.ComponentResource {
     );
     const inNamespace = { ...child, dependsOn: [namespace] };
     // Velero's parts talk to each other through the API, so metrics are the only ingress.
-    const metrics = { name: "metrics", namespace: BACKUP_NAMESPACE };
-    allowOnlyIngress(`${name}-metrics`, metrics, METRICS_INGRESS, inNamespace);
+    allowOnlyMetrics(name, BACKUP_NAMESPACE, METRICS_PORT.containerPort, inNamespace);
     const account = administrator(name, inNamespace);
     const password = repositoryPassword(name, backup, secrets, inNamespace);
     const kinds = customResources(name, backup, [...account, ...after], child);
@@ -66,17 +65,6 @@ export class WorkloadBackup extends pulumi.ComponentResource {
     this.registerOutputs();
   }
 }
-
-/** Lets Prometheus, and pods of the other namespaces that may reach it, read Velero's metrics. */
-const METRICS_INGRESS = [
-  {
-    from: [
-      { namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": MONITORING_NAMESPACE } } },
-      { namespaceSelector: { matchLabels: MONITORING_CLIENTS } },
-    ],
-    ports: [{ protocol: "TCP", port: METRICS_PORT.containerPort }],
-  },
-];
 
 /** Makes the service account of all Velero pods, with the role cluster-admin, as `velero install` does. */
 function administrator(name: string, opts: pulumi.CustomResourceOptions): pulumi.Resource[] {

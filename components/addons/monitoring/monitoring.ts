@@ -18,6 +18,8 @@ export interface MonitoringArgs {
   monitoring: MonitoringSpec;
   /** Targets to scrape beside the cluster's own parts. Alerts for logs and backups, and the dashboard for backups, are installed only with their targets. */
   scrapeTargets: ScrapeTarget[];
+  /** Whether the cluster runs kube-proxy, which is then scraped; true by default. */
+  kubeProxy?: boolean;
   /** Values of the secret config keys that `monitoring.receivers` names. */
   secrets?: NamedSecrets;
   /** Address of Loki, for Grafana; undefined without Loki. */
@@ -43,7 +45,7 @@ export class Monitoring extends pulumi.ComponentResource {
 
   constructor(name: string, args: MonitoringArgs, opts?: pulumi.ComponentResourceOptions) {
     super("ha-kubernetes:index:Monitoring", name, {}, opts);
-    const { monitoring, scrapeTargets, secrets, volumeClass, after = [] } = args;
+    const { monitoring, scrapeTargets, kubeProxy, secrets, volumeClass, after = [] } = args;
     const { receivers, maxNodes } = monitoring;
     const child = objectOptions(this, opts);
     this.namespace = args.namespace ?? monitoringNamespace(name, child);
@@ -63,7 +65,7 @@ export class Monitoring extends pulumi.ComponentResource {
     this.ready = [
       kubeStateMetrics(name, { namespace, image: image("kubeStateMetrics"), maxNodes, after }, inNamespace),
       alertmanager(name, { ...volumeArgs, image: image("alertmanager"), receivers, secrets }, inNamespace),
-      prometheus(name, { ...volumeArgs, monitoring, scrapeTargets }, inNamespace),
+      prometheus(name, { ...volumeArgs, monitoring, scrapeTargets, kubeProxy }, inNamespace),
       ...(grafanaParts ? [grafanaParts.deployment] : []),
     ];
     this.registerOutputs();

@@ -13,7 +13,7 @@ import { isScraped, type ScrapeTarget } from "../../spec/scrapeTarget";
 import { imageOf } from "../../spec/addOnVersions";
 import { PROMETHEUS_REPLICAS } from "../../spec/services";
 import type { MonitoringSpec } from "../../spec/types";
-import { LOG_COLLECTOR, VELERO } from "../../spec/wellKnown";
+import { LOG_COLLECTOR, METALLB_SPEAKER, VELERO } from "../../spec/wellKnown";
 import { PROMETHEUS as NAME, PROMETHEUS_PORT } from "./names";
 import { prometheusConfig } from "./prometheusConfig";
 
@@ -24,6 +24,7 @@ export interface PrometheusArgs {
   readonly monitoring: MonitoringSpec;
   readonly namespace: string;
   readonly scrapeTargets: readonly ScrapeTarget[];
+  readonly kubeProxy?: boolean;
   /** Storage class of the volumes; undefined: the cluster's default class. */
   readonly volumeClass: string | undefined;
   readonly after: pulumi.Resource[];
@@ -75,10 +76,11 @@ export function prometheus(
 /** Rule files that are loaded only if a job is scraped, with the name of that job. */
 const OPTIONAL_RULES: Readonly<Record<string, string>> = {
   "logs.yaml": LOG_COLLECTOR,
+  "metallb.yaml": METALLB_SPEAKER,
   "workload-backup.yaml": VELERO,
 };
 
-/** Contents of the alert rule files in rules/, by file name. Rules for Velero and logs are included only if those are scraped. */
+/** Contents of the alert rule files in rules/, by file name. Rules for Velero, logs and MetalLB are included only if those are scraped. */
 export function alertRules(scrapeTargets: readonly Pick<ScrapeTarget, "job">[]): Record<string, string> {
   const folder = join(__dirname, "rules");
   return Object.fromEntries(

@@ -11,6 +11,8 @@ export interface PrometheusConfigArgs {
   readonly namespace: string;
   /** Targets beside the cluster's own parts. */
   readonly scrapeTargets: readonly ScrapeTarget[];
+  /** Whether the cluster runs kube-proxy; true by default. */
+  readonly kubeProxy?: boolean;
 }
 
 /** Folder of the service account's token and CA in a pod. */
@@ -22,6 +24,8 @@ const WITH_ACCOUNT = {
   authorization: { credentials_file: `${ACCOUNT_FOLDER}/token` },
   tls_config: { ca_file: `${ACCOUNT_FOLDER}/ca.crt` },
 };
+
+const UNVERIFIED = { ...WITH_ACCOUNT, tls_config: { insecure_skip_verify: true } };
 
 const ADDRESS = "__address__";
 const NODE_ADDRESS = "__meta_kubernetes_node_address_InternalIP";
@@ -64,13 +68,14 @@ export function prometheusConfig(args: PrometheusConfigArgs): string {
       kubelet("kubelet", "/metrics"),
       kubelet("cadvisor", "/metrics/cadvisor"),
       nodeJob(NODE_EXPORTER, { port: NODE_EXPORTER_PORT, nodes: "all" }),
-      nodeJob("kube-proxy", { port: 10249, nodes: "all" }),
+      ...(args.kubeProxy === false ? [] : [nodeJob("kube-proxy", { port: 10249, nodes: "all" })]),
       nodeJob("kube-scheduler", { port: 10259, nodes: "control-plane", tls: true }),
       nodeJob("kube-controller-manager", { port: 10257, nodes: "control-plane", tls: true }),
       ...hostJobs(args.scrapeTargets),
       ...args.scrapeTargets.flatMap(({ job, at }) => {
         if ("hosts" in at) return [];
-        return "pods" in at ? podJob(job, at.namespace, at.portName) : nodeJob(job, at);
+        if (!("pods" in at)) return nodeJob(job, at);
+        return { ...podJob(job, at.namespace, at.portName), ...(at.selfSigned === true && UNVERIFIED) };
       }),
     ],
   });

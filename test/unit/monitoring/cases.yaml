@@ -698,3 +698,55 @@ BackupStoreUnavailable:
     series:
       { 'velero_backup_location_status_gauge{backup_location_name="default",pod="velero-a"}': "1x3 0x8 1x40" }
     at: 8m
+ServiceWithoutAddress:
+  fires:
+    series: { 'kube_service_spec_type{namespace="shop",service="web",type="LoadBalancer"}': "1x40" }
+    at: 6m
+    labels: { severity: warning, namespace: shop, service: web }
+    summary: "The Service shop/web has no external address"
+    description: "All of metallb.addresses are in use, the Service asks for an address that is not among them, or MetalLB's controller is down. Next: kubectl -n shop describe service web."
+  silent:
+    series:
+      'kube_service_spec_type{namespace="shop",service="web",type="LoadBalancer"}': "1x40"
+      'kube_service_spec_type{namespace="shop",service="db",type="ClusterIP"}': "1x40"
+      'kube_service_status_load_balancer_ingress{namespace="shop",service="web",ip="192.168.10.240"}': "1x40"
+    at: 6m
+ServiceAddressNotAnnounced:
+  fires:
+    series:
+      'kube_service_status_load_balancer_ingress{namespace="shop",service="web",ip="192.168.10.240"}': "1x40"
+      'metallb_speaker_announced{protocol="layer2",service="shop/api",node="w1",ip="192.168.10.241"}': "1x40"
+    at: 6m
+    labels: { severity: warning, namespace: shop, service: web, ip: 192.168.10.240 }
+    summary: "No worker announces 192.168.10.240, the address of shop/web"
+    description: "The Service has no ready pod, or no worker that may announce it has a speaker. Next: kubectl -n shop describe service web; kubectl -n metallb-system get pods -o wide."
+  silent:
+    series:
+      'kube_service_status_load_balancer_ingress{namespace="shop",service="web",ip="192.168.10.240"}': "1x40"
+      'metallb_speaker_announced{protocol="layer2",service="shop/web",node="w1",ip="192.168.10.240"}': "1x40"
+    at: 6m
+ServiceAddressAnnouncedTwice:
+  fires:
+    series:
+      'metallb_speaker_announced{protocol="layer2",service="shop/web",node="w1",ip="192.168.10.240"}': "1x40"
+      'metallb_speaker_announced{protocol="layer2",service="shop/web",node="w2",ip="192.168.10.240"}': "1x40"
+    at: 6m
+    labels: { severity: critical, ip: 192.168.10.240 }
+    summary: "2 workers announce 192.168.10.240"
+    description: "The speakers don't reach each other, and clients' connections may break. Next: allow TCP and UDP port 7946 between the workers; kubectl -n metallb-system logs ds/metallb-speaker --tail=20."
+  silent:
+    # Two Services share the address.
+    series:
+      'metallb_speaker_announced{protocol="layer2",service="dns/tcp",node="w1",ip="192.168.10.240"}': "1x40"
+      'metallb_speaker_announced{protocol="layer2",service="dns/udp",node="w1",ip="192.168.10.240"}': "1x40"
+    at: 6m
+MetalLBConfigRefused:
+  fires:
+    series: { 'metallb_k8s_client_config_stale_bool{job="metallb-controller"}': "1x40" }
+    at: 6m
+    labels: { severity: warning }
+    summary: "MetalLB refuses its configuration, and keeps the one before"
+    description: "An object in namespace metallb-system is wrong, such as a second pool that overlaps metallb.addresses. Next: kubectl -n metallb-system get configurationstates -o yaml."
+  silent:
+    series: { 'metallb_k8s_client_config_stale_bool{job="metallb-controller"}': "1x4 0x40" }
+    at: 6m

@@ -36,13 +36,13 @@ const CASES = parse(readFileSync(join(__dirname, "cases.yaml"), "utf8")) as Reco
   { fires: Firing; also?: Firing; below?: Case; silent?: Case }
 >;
 
-const FILES = Object.entries(alertRules([{ job: "velero" }, { job: "log-collector" }])).map(
-  ([file, text]) => ({
-    file,
-    text,
-    alerts: (parse(text) as RuleFile).groups.flatMap(({ rules }) => rules),
-  }),
-);
+const FILES = Object.entries(
+  alertRules([{ job: "velero" }, { job: "log-collector" }, { job: "metallb-speaker" }]),
+).map(([file, text]) => ({
+  file,
+  text,
+  alerts: (parse(text) as RuleFile).groups.flatMap(({ rules }) => rules),
+}));
 
 /** Alerts with a promised waiting time (`for`), threshold (`above`) or range (`over`). They stand here too, so that no change of a rule breaks a promise unnoticed. */
 const PROMISED: Record<string, { for: string; above?: number; over?: string }> = {
@@ -94,12 +94,12 @@ describe("alerts", () => {
 });
 
 describe("alerts and their cases", () => {
-  it("include those for backups and logs only if these are scraped", () => {
+  it("include those for backups, logs and MetalLB only if these are scraped", () => {
     const files = (...jobs: string[]) => Object.keys(alertRules(jobs.map((job) => ({ job }))));
     const all = FILES.map(({ file }) => file);
-    deepEqual([...files(), "workload-backup.yaml", "logs.yaml"].sort(), all);
-    deepEqual([...files("velero", "etcd"), "logs.yaml"].sort(), all);
-    deepEqual([...files("log-collector"), "workload-backup.yaml"].sort(), all);
+    deepEqual([...files(), "workload-backup.yaml", "logs.yaml", "metallb.yaml"].sort(), all);
+    deepEqual([...files("velero", "etcd"), "logs.yaml", "metallb.yaml"].sort(), all);
+    deepEqual([...files("log-collector", "metallb-speaker"), "workload-backup.yaml"].sort(), all);
   });
 
   it("include all promised ones, with their numbers", () => {
