@@ -67,6 +67,28 @@ export class Carried {
     if (sorted.length > 0) this.leave(`${owner} without a counterpart`, sorted.join(", "));
   }
 
+  /**
+   * Takes the pod network of a site without kube-proxy. One that the site installs itself stays its own. One that the other tool installs is
+   * taken as with kube-proxy, so that the config builds a cluster.
+   */
+  takeCniWithoutProxy(from: string, name: string, proxyFrom: string): void {
+    if (!/^(custom|custom_cni|cni|none)$/.test(name)) {
+      this.takeCni(from, name);
+      const keys = "network.cni: none and network.proxyMode: none";
+      this.leave(
+        proxyFrom,
+        `the cluster runs kube-proxy; for a pod network of your own that replaces it, write ${keys}`,
+      );
+      return;
+    }
+    this.take(from, "network.cni", "none");
+    this.take(proxyFrom, "network.proxyMode", "none");
+    this.lose(
+      "a pod network, until your program installs one that replaces kube-proxy (docs/networks.md)",
+      from,
+    );
+  }
+
   /** Takes the pod network. Any other than kube-router becomes Calico. */
   takeCni(from: string, name: string | undefined): void {
     if (name === undefined || name === "calico") return;

@@ -25,7 +25,11 @@ export function readK0sFeatures(config: Keys, carried: Carried): void {
   const charts = "spec.extensions.helm.charts";
   for (const entry of config.list(charts)) {
     const chart = new Keys(entry);
-    carried.lose(`the Helm release ${chart.text("name") ?? "without a name"}`, charts);
+    // Its addresses are objects of the cluster, which the file does not have.
+    const instead = /metallb$/.test(chart.text("chartname") ?? "")
+      ? ", until you write metallb.addresses"
+      : "";
+    carried.lose(`the Helm release ${chart.text("name") ?? "without a name"}${instead}`, charts);
   }
   for (const [on, lost] of Object.entries(FEATURES)) if (config.isOn(on)) carried.lose(lost, on);
   for (const path of Object.keys(GENERATED))

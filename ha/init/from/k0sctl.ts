@@ -161,7 +161,14 @@ function readEndpoint(config: Keys, carried: Carried): Endpoint | undefined {
 function readNetwork(config: Keys, carried: Carried): void {
   const network = "spec.network";
   const provider = config.text(`${network}.provider`) ?? "kuberouter";
-  carried.takeCni(`${network}.provider`, provider);
+  const [proxyMode, noProxy] = [`${network}.kubeProxy.mode`, `${network}.kubeProxy.disabled`];
+  const forwarding = config.text(proxyMode);
+  if (config.isOn(noProxy)) {
+    carried.takeCniWithoutProxy(`${network}.provider`, provider, noProxy);
+  } else {
+    carried.takeCni(`${network}.provider`, provider);
+    carried.takeProxyMode(proxyMode, forwarding);
+  }
   if (provider === "calico") {
     const mode = config.text(`${network}.calico.mode`) ?? "vxlan";
     const overlay = config.text(`${network}.calico.overlay`) ?? "Always";
@@ -176,9 +183,6 @@ function readNetwork(config: Keys, carried: Carried): void {
     else carried.take(from, to, config.text(from));
   }
   carried.take(`${network}.clusterDomain`, "network.dnsDomain", config.text(`${network}.clusterDomain`));
-  carried.takeProxyMode(`${network}.kubeProxy.mode`, config.text(`${network}.kubeProxy.mode`));
-  if (config.isOn(`${network}.kubeProxy.disabled`))
-    carried.leave(`${network}.kubeProxy.disabled`, "the cluster runs kube-proxy");
 }
 
 function readConfig(config: Keys, carried: Carried): void {

@@ -1,10 +1,15 @@
 import type { Carried } from "./carried";
 import type { Keys } from "./keys";
+import { readMetallb } from "./kubesprayMetallb";
 
-/** What Kubespray installs and this package does not: its switch, the variables that only tune it, and what the site loses. */
+/** What Kubespray installs and the new cluster lacks: its switch, the variables that only tune it, and what the site loses. */
 const FEATURES: readonly (readonly [on: string, tuning: RegExp, lost: string])[] = [
-  ["metallb_enabled", /^metallb_/, "MetalLB and its address pools, for Services of type LoadBalancer"],
-  ["kube_vip_services_enabled", /^kube_vip_/, "kube-vip's addresses for Services of type LoadBalancer"],
+  ["metallb_enabled", /^metallb_/, "MetalLB, until you write metallb.addresses"],
+  [
+    "kube_vip_services_enabled",
+    /^kube_vip_/,
+    "kube-vip's addresses for Services, until you write metallb.addresses",
+  ],
   [
     "kube_vip_bgp_enabled",
     /^kube_vip_/,
@@ -76,7 +81,9 @@ const SAMPLE: Partial<Record<string, string>> = {
 
 /** Tells in words what the site loses. */
 export function readFeatures(keys: Keys, carried: Carried): void {
+  const hasAddresses = keys.isOn("metallb_enabled") && readMetallb(keys, carried);
   for (const [on, , lost] of FEATURES) {
+    if (on === "metallb_enabled" && hasAddresses) continue;
     if (keys.isOn(on)) carried.lose(lost, on);
     else if (on === ON_BY_DEFAULT && keys.peek(on) === undefined) carried.lose(lost, "Kubespray's default");
   }

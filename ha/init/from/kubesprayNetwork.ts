@@ -18,13 +18,15 @@ export function readNetwork(keys: Keys, carried: Carried, unresolved: ReadonlySe
   carried.take("dns_domain", "network.dnsDomain", keys.text("dns_domain") ?? clusterName);
 
   const plugin = keys.text("kube_network_plugin") ?? "calico";
-  carried.takeCni("kube_network_plugin", plugin);
+  const mode = keys.text("kube_proxy_mode");
+  if (keys.isOn("kube_proxy_remove")) {
+    carried.takeCniWithoutProxy("kube_network_plugin", plugin, "kube_proxy_remove");
+  } else {
+    carried.takeCni("kube_network_plugin", plugin);
+    carried.takeProxyMode(`${mode ? "" : "Kubespray's default "}kube_proxy_mode`, mode ?? "ipvs");
+  }
   if (plugin === "calico") readTunnel(keys, carried);
   if (plugin === "calico" && keys.isOn("peer_with_router")) readPeers(keys, carried);
-
-  const mode = keys.text("kube_proxy_mode");
-  if (keys.isOn("kube_proxy_remove")) carried.leave("kube_proxy_remove", "the cluster runs kube-proxy");
-  else carried.takeProxyMode(`${mode ? "" : "Kubespray's default "}kube_proxy_mode`, mode ?? "ipvs");
 
   const prefix = keys.text("kube_network_node_prefix") ?? "24";
   if (prefix !== "24")

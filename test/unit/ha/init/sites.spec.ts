@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { clusterConfig, type Written } from "../../../../ha/init/clusterConfig";
 import { siteOf, type InitOptions } from "../../../../ha/init/options";
@@ -138,6 +138,51 @@ describe("ha init --from, for kinds of real sites", () => {
     assert.match(site.leftOut.join("\n"), /without a counterpart: etcd_data_dir$/);
     const helm = { extensions: { helm: { charts: [{ name: "traefik" }] } } };
     assert.match(read(k0sctl(helm)).lost.join(), /Helm release traefik/);
+  });
+
+  describe("traffic", () => {
+    const withVariables = (variables: object): ReturnType<typeof convert> & { lost: string } => {
+      mkdirSync(join(folder(), "group_vars"), { recursive: true });
+      writeFileSync(join(folder(), "group_vars/all.yml"), JSON.stringify(variables));
+      const result = { ...convert(HOSTS), lost: read(HOSTS).lost.join("\n") };
+      rmSync(join(folder(), "group_vars"), { recursive: true });
+      return result;
+    };
+
+    it("takes MetalLB's addresses of layer 2, and names those that it can't take", () => {
+      const address_pools = {
+        primary: { ip_range: ["192.168.10.240-192.168.10.249", "192.168.10.100/32"] },
+        kept: { ip_range: ["192.168.10.250/32"], auto_assign: false },
+        routed: { ip_range: ["172.16.0.0/28"] },
+      };
+      const metallb_config = { address_pools, layer2: ["primary", "kept"] };
+      const { spec, changed, lost } = withVariables({ metallb_enabled: true, metallb_config });
+      assert.deepEqual(spec.metallb?.addresses, ["192.168.10.240-192.168.10.249"]);
+      assert.match(changed, /192.168.10.100\/32.*overlaps the API endpoint[^]*kept: is reserved/);
+      assert.deepEqual(
+        lost.match(/MetalLB.*/g)?.map((line) => line.includes("routed")),
+        [true],
+      );
+      assert.equal(withVariables({ metallb_config }).spec.metallb, undefined);
+    });
+
+    it("takes them from the variables of earlier releases", () => {
+      const old = { metallb_enabled: true, metallb_ip_range: ["192.168.10.240/29"] };
+      assert.deepEqual(withVariables(old).spec.metallb?.addresses, old.metallb_ip_range);
+      assert.equal(withVariables({ ...old, metallb_protocol: "bgp" }).spec.metallb, undefined);
+    });
+
+    it("leaves kube-proxy out only where the site installs its pod network itself", () => {
+      const own = [
+        convert(k0sctl({ network: { provider: "custom", kubeProxy: { disabled: true, mode: "iptables" } } })),
+        convert(inventory("kube_network_plugin=cni", "kube_proxy_remove=true")),
+      ];
+      for (const { spec } of own)
+        assert.deepEqual([spec.network.cni, spec.network.proxyMode], ["none", "none"]);
+      const { spec, changed } = convert(inventory("kube_network_plugin=cilium", "kube_proxy_remove=true"));
+      assert.deepEqual([spec.network.cni, spec.network.proxyMode], ["calico", "iptables"]);
+      assert.match(changed, /kube_proxy_remove: .*network.proxyMode: none/);
+    });
   });
 
   describe("routes of ssh", () => {
