@@ -47,7 +47,7 @@ fi
 key=$({
   printf '%s\n' "$@" "${wanted[@]}"
   "$tools" --dir "${kubernetes[@]}" "${others[@]}" | sed 's|.*/||'
-  cat "$here/build.sh" "$here/../images/build.sh"
+  cat "$here/build.sh" "$here"/../images/{build,pack}.sh
 } | sha256sum | cut -c1-12)
 bundle=$cache/bundles/$key
 mkdir -p "$cache/bundles" "$cache/locks"

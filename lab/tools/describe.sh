@@ -163,6 +163,11 @@ describe() {
     version=$(required $m)
     binaries=(velero-plugin-for-aws=$m/velero-plugin-for-aws cp-plugin=$m/hack/cp-plugin)
     ;;
+  metallb)
+    m=go.universe.tf/metallb
+    version=0.16.2 module=$1/0.16.2
+    binaries=(controller=$m/controller speaker=$m/speaker)
+    ;;
   versitygw)
     m=github.com/versity/versitygw
     version=$(required $m)
