@@ -13,7 +13,7 @@ import type { ScrapeTarget } from "./spec/scrapeTarget";
 import { anySample } from "./spec/services";
 import { databaseClass } from "./spec/storageClasses";
 import type { ClusterSpec } from "./spec/types";
-import { MONITORING_NAMESPACE } from "./spec/wellKnown";
+import { METALLB_NAMESPACE, MONITORING_NAMESPACE } from "./spec/wellKnown";
 import { Storage } from "./addons/storage";
 import { controlPlaneWorks, workerNodes } from "./spec/hosts/roles";
 
@@ -95,7 +95,15 @@ export function clusterServices(
       )
     : undefined;
   const logStack = logs.enabled ? new Logs(`${name}-logs`, { ...stackArgs, logs }, opts) : undefined;
-  const workloadBackup = backup && new WorkloadBackup(`${name}-backup`, { ...common, backup, cluster }, opts);
+  // A MetalLB that the site has installed itself is a workload, and stays in the backups.
+  const excludedNamespaces = [...(backup?.excludedNamespaces ?? []), ...(metallb ? [METALLB_NAMESPACE] : [])];
+  const workloadBackup =
+    backup &&
+    new WorkloadBackup(
+      `${name}-backup`,
+      { ...common, backup: { ...backup, excludedNamespaces }, cluster },
+      opts,
+    );
   const samplesStack = anySample(samples)
     ? new Samples(
         `${name}-sample`,

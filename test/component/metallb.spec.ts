@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { checkParameters } from "../../components/resources/checks/parameters";
 import { hostCheckCommand } from "../../components/resources/hostCheck/checkScript";
+import { FAR_STORE } from "../unit/spec/configs";
 import type { Run } from "./support/engine";
 import { broken } from "./support/policies";
 import { build, example } from "./support/stacks";
@@ -10,6 +11,7 @@ import { reveal } from "./support/wire";
 const cluster = example("small", (config) =>
   Object.assign(config, {
     metallb: { addresses: ["192.168.10.50", "192.168.10.240/29"] },
+    backup: { s3: FAR_STORE.s3 },
     network: { cni: "none", proxyMode: "none" },
   }),
 );
@@ -17,7 +19,7 @@ const cluster = example("small", (config) =>
 describe("a cluster with MetalLB and without kube-proxy", () => {
   let run: Run;
   before(async () => {
-    run = await build(cluster);
+    run = await build(cluster, { secrets: { etcdAccessKey: "a", etcdSecretKey: "b" } });
   });
   const files = (name: string): Record<string, string> =>
     reveal(run.named(name, "kubernetes:core/v1:ConfigMap").inputs["data"]!) as Record<string, string>;
@@ -45,6 +47,10 @@ describe("a cluster with MetalLB and without kube-proxy", () => {
       ["https metallb-controller", "https metallb-speaker"],
     );
     assert.ok("metallb.yaml" in files("dev-monitoring-prometheus-rules"));
+  });
+
+  it("leaves MetalLB's namespace out of the backups of workloads", () => {
+    assert.match(JSON.stringify(run.of("kubernetes:velero.io/v1:Schedule")), /metallb-system/);
   });
 
   it("checks MetalLB's pods, and that its ports are free on new workers", () => {
