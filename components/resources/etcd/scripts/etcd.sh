@@ -41,6 +41,7 @@ phase_stage() {
 
 # Makes a new host a member of a running cluster, one host after the other. Whatever needs the restart of a member is left to its turn (change.sh).
 phase_apply() {
+  require_claim
   read_inputs
   [ ! -e "$STATE_DIR/etcd-served" ] || tell running yes
   if inputs_changed || member_has_left; then
@@ -167,7 +168,7 @@ etcd_has_its_data() {
   fi
   die "etcd's data is gone from this host${newest:+, and the remote store holds snapshots of this cluster, the newest $newest}" \
     "the host was reinstalled, or has another disk" \
-    "if the other members still run: ha etcd rejoin ${param[host]}; if most lost their data: ha restore; for an empty cluster: echo nothing >$BEGIN_WITH on every etcd host; then pulumi up again"
+    "if the other members still run: ha etcd rejoin ${param[host]}; if most lost their data: ha restore; for an empty cluster: ha rebuild --empty; then pulumi up again"
 }
 
 # etcd_start: starts the member if it does not run. It does not wait for the end of the start, which needs the other members.
