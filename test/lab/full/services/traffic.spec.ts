@@ -6,7 +6,7 @@ import { CHECK_IMAGE } from "../../../../components/spec/artifacts";
 import { Engine } from "../../../../lab/engine";
 import type { EventFollower } from "../../../../lab/events";
 import * as hosts from "../../../../lab/hosts/hosts";
-import { inLabNetwork } from "../../../../lab/lab";
+import { BUNDLE_SERVER, inLabNetwork } from "../../../../lab/lab";
 import { COMPACT_SHAPE } from "../../../../lab/labHosts";
 import { ApiProbe, textOf } from "../../../../lab/probes/apiProbe";
 import { run } from "../../../../lab/run";
@@ -43,6 +43,10 @@ function exposeEcho(name: string, externalTrafficPolicy: string): Promise<string
     JSON.stringify({ apiVersion: "v1", kind: "Service", metadata: { name, namespace: "echo" }, spec }),
   );
 }
+
+/** Stands in for Docker Hub: hosts take only the package's own images from a bundle. */
+const IMPORT_TRAEFIK = `bundle=http://${BUNDLE_SERVER.address}:${BUNDLE_SERVER.port}
+  curl -fsS "$bundle/$(curl -fsS $bundle/manifest.txt | awk '/traefik/ { print $2 }')" | /usr/local/bin/ctr -n k8s.io images import --local -`;
 
 const images = (): Promise<string> => run("bash", [join(lab.root, "lab/images/traffic.sh")]);
 
@@ -95,6 +99,7 @@ describe("traffic from outside, into a cluster whose own pod network replaces ku
 
   it("reaches the application of examples/gateway by HTTPS", async () => {
     await kubectl("apply", "--server-side", "-f", join(await images(), "gateway-api"));
+    await Promise.all(MASTERS.map((node) => runOn(node, IMPORT_TRAEFIK)));
     const example = await gatewayExample(HOSTNAME, GATEWAY);
     await example.up();
     const certificate = join(lab.dir, "gateway/ca.crt");
