@@ -2,6 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { backupTargets, WorkloadBackup } from "./addons/backup";
 import type { ChartFile } from "./charts";
 import { Logs, logTargets, lokiAddress } from "./addons/logs";
+import { Metallb } from "./addons/metallb";
 import { MetricsServer, Monitoring } from "./addons/monitoring";
 import { monitoringNamespace } from "./objects/namespace";
 import { objectOptions } from "./objects/objectOptions";
@@ -12,7 +13,7 @@ import type { ScrapeTarget } from "./spec/scrapeTarget";
 import { anySample } from "./spec/services";
 import { databaseClass } from "./spec/storageClasses";
 import type { ClusterSpec, ServicesSpec } from "./spec/types";
-import { MONITORING_NAMESPACE } from "./spec/wellKnown";
+import { METALLB_NAMESPACE, MONITORING_NAMESPACE } from "./spec/wellKnown";
 import { Storage } from "./addons/storage";
 import { controlPlaneWorks, workerNodes } from "./spec/hosts/roles";
 
@@ -40,7 +41,7 @@ export interface ClusterServices {
   readonly backupRepositoryPassword?: pulumi.Output<string>;
 }
 
-/** Installs the services that are enabled in a cluster's config: storage, monitoring, logs, backup and samples. */
+/** Installs the services that are enabled in a cluster's config: storage, MetalLB, monitoring, logs, backup and samples. */
 export function clusterServices(
   name: string,
   { cluster, secrets, cephChart, nfsChart, scrapeTargets, after }: ClusterServicesArgs,
@@ -60,6 +61,8 @@ export function clusterServices(
     opts,
   );
   const afterStorage = [...after, ...storage.ready];
+  const metallb =
+    cluster.metallb && new Metallb(`${name}-metallb`, { ...common, metallb: cluster.metallb }, opts);
   const metricsServer = monitoring.metricsServer
     ? new MetricsServer(
         `${name}-metrics-server`,
@@ -84,7 +87,9 @@ export function clusterServices(
             ...scrapeTargets,
             ...logTargets(logs, MONITORING_NAMESPACE),
             ...backupTargets(backup),
+            ...(metallb?.scrapeTargets ?? []),
           ],
+          kubeProxy: network?.proxyMode !== "none",
           loki: lokiAddress(logs, MONITORING_NAMESPACE),
         },
         opts,
@@ -92,8 +97,15 @@ export function clusterServices(
     : undefined;
   const logStack = logs.enabled ? new Logs(`${name}-logs`, { ...stackArgs, logs }, opts) : undefined;
   const egress = endpoint && network && { ...cluster, endpoint, network };
+  // A MetalLB that the site has installed itself is a workload, and stays in the backups.
+  const excludedNamespaces = [...(backup?.excludedNamespaces ?? []), ...(metallb ? [METALLB_NAMESPACE] : [])];
   const workloadBackup =
-    backup && new WorkloadBackup(`${name}-backup`, { ...common, backup, cluster: egress }, opts);
+    backup &&
+    new WorkloadBackup(
+      `${name}-backup`,
+      { ...common, backup: { ...backup, excludedNamespaces }, cluster: egress },
+      opts,
+    );
   const samplesStack = anySample(samples)
     ? new Samples(
         `${name}-sample`,
@@ -101,7 +113,7 @@ export function clusterServices(
         opts,
       )
     : undefined;
-  const services = [storage, metricsServer, monitoringStack, logStack, workloadBackup, samplesStack];
+  const services = [storage, metallb, metricsServer, monitoringStack, logStack, workloadBackup, samplesStack];
   return {
     ready: services.flatMap((service) => service?.ready ?? []),
     grafanaPassword: monitoringStack?.grafanaPassword,

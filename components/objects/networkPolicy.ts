@@ -1,6 +1,7 @@
 import * as kubernetes from "@pulumi/kubernetes";
 import type { types } from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
+import { MONITORING_CLIENTS, MONITORING_NAMESPACE } from "../spec/wellKnown";
 
 /** Makes a NetworkPolicy by which the pods of a namespace take only this ingress; their egress stays open. */
 export function allowOnlyIngress(
@@ -14,4 +15,19 @@ export function allowOnlyIngress(
     { metadata, spec: { podSelector: {}, policyTypes: ["Ingress"], ingress } },
     opts,
   );
+}
+
+/** Makes a NetworkPolicy by which only Prometheus, and the other namespaces that may reach it, reach a namespace, at the port of its metrics. */
+export function allowOnlyMetrics(
+  name: string,
+  namespace: string,
+  port: number,
+  opts: pulumi.CustomResourceOptions,
+): void {
+  const from = [
+    { namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": MONITORING_NAMESPACE } } },
+    { namespaceSelector: { matchLabels: MONITORING_CLIENTS } },
+  ];
+  const ingress = [{ from, ports: [{ protocol: "TCP", port }] }];
+  allowOnlyIngress(`${name}-metrics`, { name: "metrics", namespace }, ingress, opts);
 }

@@ -9,6 +9,7 @@ import { hostsSchema } from "./hosts/hosts";
 import { kubeletSchema } from "./kubelet";
 import { loadBalancerSchema } from "./loadBalancer";
 import { logsSchema } from "./logs";
+import { metallbSchema } from "./metallb";
 import { monitoringSchema } from "./monitoring";
 import { networkSchema } from "./network";
 import { PROFILE_NAMES, PROFILES, TOPOLOGIES } from "./profiles";
@@ -56,6 +57,7 @@ export const clusterSchema = z
     endpoint: endpointSchema,
     loadBalancer: loadBalancerSchema,
     network: networkSchema,
+    metallb: metallbSchema,
     etcd: etcdSchema,
     controlPlane: controlPlaneSchema,
     kubelet: kubeletSchema,

@@ -16,6 +16,8 @@ export interface PodPort {
   readonly pods: string;
   readonly namespace: string;
   readonly portName: string;
+  /** Over TLS with a certificate that can't be verified, asked with the scraper's own token. */
+  readonly selfSigned?: boolean;
 }
 
 /** A port on the address of every node, or of those with the control plane. */

@@ -16,6 +16,7 @@ import type { Origins } from "./hosts/origins";
 import type { KubeletSpec } from "./kubelet";
 import type { LoadBalancerSpec } from "./loadBalancer";
 import type { LogsSpec as LogsSection } from "./logs";
+import type { MetallbSpec } from "./metallb";
 import type { MonitoringSpec as MonitoringSection } from "./monitoring";
 import type { NetworkSpec } from "./network";
 import type { Problem } from "./problems";
@@ -114,6 +115,8 @@ export interface ClusterSpec {
   readonly samples: SamplesSpec;
   /** Backup of workloads; absent: off. */
   readonly backup?: BackupSpec;
+  /** Addresses for Services of type LoadBalancer; absent: off. */
+  readonly metallb?: MetallbSpec;
   /** Fingerprints of the operator's own CAs by their config keys, "none" for one that the package makes; empty: not known. */
   readonly caFingerprints: Readonly<Record<string, string>>;
   /** Name of the secret config key with the private ssh key; absent: the ssh agent of SSH_AUTH_SOCK. */

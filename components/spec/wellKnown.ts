@@ -48,6 +48,16 @@ export const CEPH_NAMESPACE = "ceph-csi-rbd";
 /** Namespace of the CSI driver for NFS; the chart's own name. */
 export const NFS_NAMESPACE = "csi-driver-nfs";
 
+/** Namespace of MetalLB; upstream's own name. It is not among the trusted ones, as a change of those restarts the API servers of every cluster. */
+export const METALLB_NAMESPACE = "metallb-system";
+
+/** Names of MetalLB's programs, their pods and their scrape jobs. */
+export const METALLB_CONTROLLER = "metallb-controller";
+export const METALLB_SPEAKER = "metallb-speaker";
+
+/** MetalLB's default ports, which its speakers have on the workers. By `gossip` they learn which of them are alive. */
+export const METALLB_PORTS = { gossip: 7946, metrics: 9120, health: 17472 };
+
 /** Namespaces whose pods may use the host: the cluster's network, storage, monitoring and backup. */
 export const TRUSTED_NAMESPACES = [
   "kube-system",

@@ -7,6 +7,7 @@ import {
   BACKUP_NAMESPACE,
   CEPH_NAMESPACE,
   LOCAL_PATH_NAMESPACE,
+  METALLB_NAMESPACE,
   MONITORING_NAMESPACE,
   NFS_NAMESPACE,
 } from "../../spec/wellKnown";
@@ -97,7 +98,7 @@ function labelParameters({ hosts: { masters, workers } }: ClusterSpec): Record<s
   };
 }
 
-function namespaces({ network, storage, monitoring, logs, backup, samples }: ClusterSpec): string[] {
+function namespaces({ network, storage, monitoring, logs, backup, samples, metallb }: ClusterSpec): string[] {
   return [
     ...NETWORK_NAMESPACES[network.cni],
     ...(storage.localPath.enabled ? [LOCAL_PATH_NAMESPACE] : []),
@@ -105,6 +106,7 @@ function namespaces({ network, storage, monitoring, logs, backup, samples }: Clu
     ...(storage.nfs ? [NFS_NAMESPACE] : []),
     ...(monitoring.enabled || logs.enabled ? [MONITORING_NAMESPACE] : []),
     ...(backup ? [BACKUP_NAMESPACE] : []),
+    ...(metallb ? [METALLB_NAMESPACE] : []),
     // Not the MySQL sample: an operator promotes it while one of its hosts is down, and the checks would fail that `up`.
     ...pageSamples(samples),
   ];

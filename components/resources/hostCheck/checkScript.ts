@@ -10,8 +10,9 @@ import {
   HEALTH_PORT as KUBE_ROUTER_HEALTH_PORT,
   KUBE_ROUTER_METRICS_PORT,
 } from "../../addons/network/kubeRouter";
-import { mainRole } from "../../spec/hosts/roles";
+import { mainRole, workerNodes } from "../../spec/hosts/roles";
 import type { ClusterSpec, HostSpec } from "../../spec/types";
+import { METALLB_PORTS } from "../../spec/wellKnown";
 
 const BGP_PORT = 179;
 
@@ -21,10 +22,12 @@ const CALICO_PORTS = [5473, 9099];
 /** The command that checks a host in one role, and the script that it reads from standard input. */
 export function hostCheckCommand(cluster: ClusterSpec, host: HostSpec): { command: string; input: string } {
   const isNode = host.role === "master" || host.role === "worker";
+  const hasSpeaker = cluster.metallb && workerNodes(cluster).some(({ name }) => name === host.name);
+  const ports = [...networkPorts(cluster), ...(hasSpeaker ? Object.values(METALLB_PORTS) : [])];
   const parameters = {
     host: host.name,
     address: host.address,
-    ...(isNode && { monitored: String(cluster.monitoring.enabled), ports: networkPorts(cluster).join(" ") }),
+    ...(isNode && { monitored: String(cluster.monitoring.enabled), ports: ports.join(" ") }),
   };
   const words = Object.entries(parameters).map(([key, value]) => `${key}=${shellQuote(value)}`);
   const { variables, shell } = preflightOf(cluster, host);

@@ -3,7 +3,7 @@ import type { ClusterConfig } from "../schema";
 import type { ClusterRecord } from "./record";
 
 /** The versions that releases installed before they recorded those of add-ons. Nothing here may change. */
-const UNRECORDED: Required<AddOnVersions> = {
+const UNRECORDED: AddOnVersions = {
   localPathProvisioner: "0.0.30",
   busybox: "1.35.0",
   metricsServer: "0.9.0",
