@@ -62,7 +62,12 @@ export function clusterServices(
   );
   const afterStorage = [...after, ...storage.ready];
   const metallb =
-    cluster.metallb && new Metallb(`${name}-metallb`, { ...common, metallb: cluster.metallb }, opts);
+    cluster.metallb &&
+    new Metallb(
+      `${name}-metallb`,
+      { after, controlPlaneWorks: common.controlPlaneWorks === true, metallb: cluster.metallb },
+      opts,
+    );
   const metricsServer = monitoring.metricsServer
     ? new MetricsServer(
         `${name}-metrics-server`,
