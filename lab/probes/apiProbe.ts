@@ -1,20 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { answersOf, TIMEOUT, type Answers } from "../../ha/drill/probes/answers";
 import type { Lab } from "../lab";
 import type { Client } from "./client";
-import { endedRequests, RATE, startRequests, TIMEOUT, type Ended } from "./requests";
+import { endedRequests, RATE, startRequests } from "./requests";
 
 /** Milliseconds to wait for a last answer: longer than a failover of the API. */
 const LAST_ANSWER_MS = 15_000;
-
-/** The answers to all requests of a client. */
-export interface Answers {
-  /** Longest time between two answers, in seconds. */
-  readonly gap: number;
-  readonly failed: number;
-  readonly answers: number;
-  /** Each failed request: HTTP status, start and end in seconds since 1970, and the reason. */
-  readonly failures: readonly string[];
-}
 
 /** The API's health check, through the VIP. */
 export const READYZ = "https://192.168.10.100:6443/readyz";
@@ -25,7 +16,7 @@ export class ApiProbe {
 
   /** Begins with the requests, by default to the API through the VIP; resolves with the first answer. */
   static async start(lab: Lab, url = READYZ, rate = RATE): Promise<ApiProbe> {
-    return new ApiProbe(await startRequests(lab, { url, rate }));
+    return new ApiProbe(await startRequests(lab, url, rate));
   }
 
   /**
@@ -48,37 +39,6 @@ export class ApiProbe {
   kill(): void {
     this.client.stop();
   }
-}
-
-/**
- * Counts the answers with this HTTP status; all others are failures.
- *
- * @param silence times at which an answer was still missing, in seconds since 1970
- */
-export function answersOf(
-  requests: readonly Ended[],
-  good: number,
-  silence: readonly number[] = [],
-): Answers {
-  const answers = requests.filter(({ status }) => status === good);
-  const failures = requests.filter(({ status }) => status !== good);
-  return {
-    gap: longestGap([...answers.map(({ end }) => end), ...silence]),
-    failed: failures.length,
-    answers: answers.length,
-    failures: failures.map(({ status, start, end, error }) => `${status} ${start} ${end} ${error}`),
-  };
-}
-
-/** The longest time between two of these times. */
-export function longestGap(times: readonly number[]): number {
-  return Math.max(0, ...gapsOf(times).map(({ from, to }) => to - from));
-}
-
-/** The gaps between these times, in their order. */
-export function gapsOf(times: readonly number[]): { from: number; to: number }[] {
-  const sorted = [...times].sort((a, b) => a - b);
-  return sorted.slice(1).map((to, i) => ({ from: sorted[i] ?? to, to }));
 }
 
 /** The answers as a part of a sentence. */

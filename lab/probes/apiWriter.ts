@@ -1,13 +1,14 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parse } from "yaml";
-import { retry } from "../../components/host/retry";
+import { retry, until } from "../../components/host/retry";
+import { answersOf, longestGap, type Answers } from "../../ha/drill/probes/answers";
+import * as writer from "../../ha/drill/probes/writer";
 import { runOnHost } from "../hostCommands";
 import { kubectlIn } from "../kubectl";
 import type { Lab } from "../lab";
-import { answersOf, longestGap, type Answers } from "./apiProbe";
 import { startClient, type Client } from "./client";
-import { endedRequests, RATE, startRequests } from "./requests";
+import { RATE } from "./requests";
 
 /** Seconds in which the API must answer a request, or take the first writes. Longer than a failover on a busy machine. */
 const TIMEOUT = 120;
@@ -37,17 +38,12 @@ interface Kubeconfig {
   readonly users: readonly { readonly user: Readonly<Record<string, string>> }[];
 }
 
-/** URL of a namespace's ConfigMaps, through the VIP. */
-const configMaps = (namespace: string) =>
-  `https://192.168.10.100:6443/api/v1/namespaces/${namespace}/configmaps`;
-
-/** Creates ConfigMaps through the VIP, and records which ones the API acknowledges. */
+/** The drills' writer, for what no drill causes: a restore, an upgrade, a loss of power. */
 export class ApiWriter {
   private constructor(
     private readonly lab: Lab,
     private readonly namespace: string,
     private readonly client: Client,
-    private readonly watch: Client,
   ) {}
 
   /** Deletes the ConfigMaps of earlier writers in a namespace, and starts to write and to watch new ones; resolves after 20 acknowledged writes. */
@@ -58,23 +54,14 @@ export class ApiWriter {
     const { metadata } = JSON.parse(await retry(TIMEOUT, () => kubectlIn(lab, list))) as {
       metadata: { resourceVersion: string };
     };
-    const url = configMaps(namespace);
-    const identity = await writeIdentity(lab);
-    const body = (number: number) => ({
-      metadata: { name: `write-${number}` },
-      data: { number: String(number) },
-    });
-    const node = `${process.execPath} --import tsx ${join(__dirname, "watch.ts")}`;
-    const [client, watch] = await Promise.all([
-      startRequests(lab, { url, rate, posts: { identity, body } }),
-      startClient(lab, `${node} ${url} ${metadata.resourceVersion} ${identity}`),
-    ]);
-    const writer = new ApiWriter(lab, namespace, client, watch);
-    await writer.more().catch((error: unknown) => {
-      writer.stop();
+    const node = `${process.execPath} --import tsx ${join(__dirname, "writerProcess.ts")}`;
+    const command = `${node} ${await writeIdentity(lab)} ${namespace} ${rate} ${metadata.resourceVersion}`;
+    const started = new ApiWriter(lab, namespace, await startClient(lab, command));
+    await started.more().catch((error: unknown) => {
+      started.stop();
       throw error;
     });
-    return writer;
+    return started;
   }
 
   /** Resolves after 20 more acknowledged writes. */
@@ -87,38 +74,29 @@ export class ApiWriter {
 
   /** All acknowledged writes so far, in their order. */
   written(): Written[] {
-    return endedRequests(this.client.lines())
-      .filter(({ status }) => status === 201)
-      .map(({ url, end }) => ({ number: Number(url.split("=").pop()), at: end }));
+    return writer.acknowledged(this.samples()).map(({ number, end }) => ({ number, at: end }));
   }
 
   /** The answers to all writes so far. */
   answers(): Answers {
-    return answersOf(endedRequests(this.client.lines()), 201);
+    return answersOf(writer.writesIn(this.samples()), writer.CREATED);
   }
 
   /** Compares the events that the watch got with the acknowledged writes. */
   async watched(): Promise<Watched> {
-    const written = this.written().map(({ number }) => number);
-    const last = `ADDED write-${written.at(-1)} `;
-    await retry(WATCH_TIMEOUT, async () => {
-      if (!this.watch.lines().some((line) => line.startsWith(last))) throw new Error("the watch is silent");
-    }).catch(() => undefined);
-    const times = new Map<number, number[]>();
-    for (const line of this.watch.lines()) {
-      const [, number, time] = /^ADDED write-(\d+) (.*)$/.exec(line) ?? [];
-      times.set(Number(number), [...(times.get(Number(number)) ?? []), Number(time)]);
-    }
-    return {
-      gap: longestGap([...times.values()].flat().filter((time) => time > 0)),
-      wrong: written.filter((number) => times.get(number)?.length !== 1),
-    };
+    const written = new Set(this.written().map(({ number }) => number));
+    const wrong = () => writer.wrongEvents(this.samples()).filter((number) => written.has(number));
+    await until(WATCH_TIMEOUT, () => Promise.resolve(wrong().length === 0));
+    return { gap: longestGap(writer.eventTimes(this.samples())), wrong: wrong() };
+  }
+
+  private samples(): writer.Sample[] {
+    return this.client.lines().map((line) => JSON.parse(line) as writer.Sample);
   }
 
   /** Ends the writes and the watch. */
   stop(): void {
     this.client.stop();
-    this.watch.stop();
   }
 
   /** Acknowledged writes whose ConfigMaps no longer exist. Fails if an existing ConfigMap has wrong data. */

@@ -1,6 +1,5 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { Readable } from "node:stream";
 import { inLabNetwork, type Lab } from "../lab";
 
 /** A running client of the cluster. */
@@ -19,17 +18,14 @@ const MAX_SECONDS = "3600";
  * processors with a cluster, so it gets them first. Some machines refuse real-time priorities; the gaps then look longer.
  *
  * @param command shell command
- * @param input lines for its standard input, read as it needs them
  */
-export async function startClient(lab: Lab, command: string, input: Iterable<string> = []): Promise<Client> {
+export async function startClient(lab: Lab, command: string): Promise<Client> {
   const urgent = `chrt --rr --pid 1 $$ || true; ${command}`;
   const child = spawn("nsenter", inLabNetwork(lab, "timeout", MAX_SECONDS, "bash", "-c", urgent), {
-    stdio: ["pipe", "pipe", "inherit"],
+    stdio: ["ignore", "pipe", "inherit"],
   });
   let output = "";
   child.stdout.setEncoding("utf8").on("data", (data: string) => (output += data));
-  // The client may end before it has read everything.
-  Readable.from(input).pipe(child.stdin.on("error", () => undefined));
   await Promise.race([
     once(child.stdout, "data"),
     once(child, "close").then(() => Promise.reject(new Error(`the client has ended: ${command}`))),

@@ -1,6 +1,7 @@
+import { gapsOf, type Answers } from "../../ha/drill/probes/answers";
 import type { Progress } from "../../ha/shared/progress";
 import type { Lab } from "../lab";
-import { ApiProbe, gapsOf, READYZ, textOf, type Answers } from "./apiProbe";
+import { ApiProbe, READYZ, textOf } from "./apiProbe";
 import { ApiWriter, type Watched } from "./apiWriter";
 import { IdleMeter, idleShare, percent, type Ticks } from "./idle";
 import { sampleUrl } from "./sample";

@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import { longestGap } from "../../../lab/probes/apiProbe";
+import { longestGap } from "../../../ha/drill/probes/answers";
 import { endedRequests } from "../../../lab/probes/requests";
 
 describe("requests of the lab's clients", () => {
@@ -13,13 +13,12 @@ describe("requests of the lab's clients", () => {
     const [answered, failed] = endedRequests(lines);
     const url = "http://127.0.0.1:9444/";
     const second = Date.parse("2026-12-21T17:40:00Z") / 1000;
-    assert.deepEqual(answered, { status: 200, start: second + 0.25, end: second + 0.2515, error: "", url });
+    assert.deepEqual(answered, { status: 200, start: second + 0.25, end: second + 0.2515, error: "" });
     assert.deepEqual(failed, {
       status: 0,
       start: second + 0.5,
       end: second + 1,
       error: `Get "${url}": EOF`,
-      url,
     });
   });
 

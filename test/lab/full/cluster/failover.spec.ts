@@ -1,6 +1,8 @@
 import { strict as assert } from "node:assert";
 import * as hosts from "../../../../lab/hosts/hosts";
 import { EXTERNAL, withCluster } from "../../support/cluster";
+import { passedDrill } from "../../support/drill";
+import { ha } from "../../support/ha";
 import { kubectl } from "../../support/kubectl";
 import { lab, runOn, progress } from "../../support/lab";
 import { eventually, sleep } from "../../support/timeouts";
@@ -9,7 +11,7 @@ import { ApiWriter } from "../../../../lab/probes/apiWriter";
 import { vipOwners } from "../../support/vip";
 import { etcdctl } from "../../support/etcd";
 
-/** Causes a fault while clients read and write; returns the longest time without an answer of `/readyz`, in seconds. No write may be lost. */
+/** Causes a fault that no drill has while clients read and write; returns the longest time without an answer of `/readyz`, in seconds. No write may be lost. */
 async function gapDuring(title: string, fault: () => Promise<unknown>, seconds = 6): Promise<number> {
   const writer = await ApiWriter.start(lab, "default");
   const probe = await ApiProbe.start(lab);
@@ -51,13 +53,10 @@ describe("failover", () => {
     assert(back < 5, `gap ${back} s`);
   });
 
-  it("moves the VIP if its load balancer loses its network connection, and back when it is connected again", async () => {
-    const gap = await gapDuring("the VIP's owner cut off", () => hosts.cut(lab, "lb1"));
-    assert((await vipOwners()).includes("lb2"), "lb2 has no VIP");
-    assert(gap < 5, `gap ${gap} s`);
-    const back = await gapDuring("the owner's cable in again", () => hosts.uncut(lab, "lb1"), 10);
+  it("passes all drills", async () => {
+    assert.equal((await ha("backup", "now")).code, 0);
+    await passedDrill("all");
     await eventually(20, async () => assert.deepEqual(await vipOwners(), ["lb1"]));
-    assert(back < 5, `gap ${back} s`);
   });
 
   it("keeps the API available when an API server is killed", async () => {

@@ -5,7 +5,7 @@ import { ha, startHa } from "../../support/ha";
 import { createNamespace, kubectl, NODES, waitForNodes } from "../../support/kubectl";
 import { lab, runOn, progress } from "../../support/lab";
 import { scaled, sleep } from "../../support/timeouts";
-import { longestGap } from "../../../../lab/probes/apiProbe";
+import { longestGap } from "../../../../ha/drill/probes/answers";
 import { ApiWriter } from "../../../../lab/probes/apiWriter";
 import { etcdctl } from "../../support/etcd";
 
