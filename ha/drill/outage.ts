@@ -7,6 +7,7 @@ import { retry, until } from "../../components/host/retry";
 import { routeThrough } from "../../components/observe/apiConnection";
 import type { ApiObject } from "../../components/observe/objects";
 import { servicesOf } from "../../components/plan/gate";
+import { hasRole } from "../../components/spec/hosts/roles";
 import { timeoutOf } from "../../components/spec/timeoutFactor";
 import type { HostSpec } from "../../components/spec/types";
 import { MONITORING_NAMESPACE } from "../../components/spec/wellKnown";
@@ -173,7 +174,7 @@ class Outage {
     const begin = async (name: string): Promise<number> => {
       const { host } = hosts.named(name);
       const ports = [...new Set([22, ...seen.hosts.flatMap(({ ssh }) => [ssh.port, ssh.jump?.port ?? 22])])];
-      const vip = hosts.access.endpoint.address;
+      const vip = hasRole(host, "loadbalancer") ? hosts.access.endpoint.address : "";
       await faults.start(host, ["cut_off", limit, host.address, vip, fault.packets, ports.join(",")]);
       return now();
     };

@@ -14,6 +14,7 @@ held() {
 }
 
 # cut_off SECONDS ADDRESS VIP all|vrrp SSH_PORTS: drops packets on the interface that has the address; ssh passes.
+# VIP is empty on a host that is no load balancer.
 # The rules hold only while the interface is in a set, from which the kernel itself takes it after that time: this shell may be killed.
 cut_off() {
   local interface set rules arp=""
@@ -22,8 +23,16 @@ cut_off() {
   rules="ip protocol 112 drop"
   if [ "$4" = all ]; then
     rules="tcp sport { $5 } accept; tcp dport { $5 } accept; drop"
-    # A dead host does not defend the VIP.
-    arp="oifname @cut arp saddr ip $3 drop;"
+    # A load balancer that hears no other one takes the VIP, and its gratuitous ARP would draw all clients to it. Keepalived sends that by a
+    # packet socket, which only the hook egress sees (Linux 5.16). The sender's address is at bit 224 of the frame.
+    # shellcheck disable=SC2086
+    [ -z "$3" ] || arp="table netdev $TABLE {
+      $set
+      chain outgoing {
+        type filter hook egress device \"$interface\" priority 0
+        oifname @cut @ll,96,16 0x0806 @ll,224,32 $(printf '0x%02x%02x%02x%02x' ${3//./ }) drop
+      }
+    }"
   fi
   reconnect
   trap reconnect EXIT
@@ -34,16 +43,13 @@ table ip $TABLE {
   chain incoming { type filter hook prerouting priority -500; iifname @cut jump fault; }
   chain outgoing { type filter hook postrouting priority 500; oifname @cut jump fault; }
 }
-table arp $TABLE {
-  $set
-  chain outgoing { type filter hook output priority 0; $arp }
-}
+$arp
 RULES
   held "$1"
 }
 
 reconnect() {
-  printf 'table %s\ndelete table %s\n' "ip $TABLE" "ip $TABLE" "arp $TABLE" "arp $TABLE" | nft -f -
+  printf 'table %s\ndelete table %s\n' "ip $TABLE" "ip $TABLE" "netdev $TABLE" "netdev $TABLE" | nft -f -
 }
 
 # delete_afterwards SECONDS NAMESPACE: also if `ha` is killed. It repeats the request, as the API may just be failing over.

@@ -50,6 +50,7 @@ describe("ha drill on three hosts with a remote store", () => {
     await configureRemoteFolder();
     await up();
     await saveKubeconfig();
+    await kubectl("create", "secret", "generic", "word", "--from-literal=word=kept");
     assert.equal((await ha("backup", "now")).code, 0);
     assert.match((await drillLine())?.seen ?? "", /none has run/);
   });

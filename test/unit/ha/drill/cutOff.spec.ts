@@ -30,13 +30,26 @@ function duringFault(seconds: number, packets: string, shell: string): string[] 
 describe("a drill's fault on its host", () => {
   before(function () {
     need(this, "nft", "ip", "unshare");
-    if (spawnSync("unshare", ["--net", "nft", "add table arp t"]).status !== 0)
+    if (spawnSync("unshare", ["--net", "nft", "add table netdev t { chain c { type filter hook egress device lo priority 0; }; }"]).status !== 0)
       pend(this, "this user can't have nftables in a network of its own");
   });
 
   it("drops all but ssh, and leaves nothing when the connection ends", () => {
     const shell = "leaves 6443; leaves 2222; exec 5>&-; cat <&6; leaves 6444; tables || true";
     assert.deepEqual(duringFault(60, "all", shell), ["6443 dropped", "2222 passes", "6444 passes", "0"]);
+  });
+
+  it("drops ARP for the VIP from a packet socket, as Keepalived sends it, and no other ARP", function () {
+    need(this, "socat");
+    const shell = String.raw`
+      sent() { nft list chain netdev far in | grep -o 'packets [0-9]*'; }
+      nft 'table netdev far { chain in { type filter hook ingress device far priority 0; ether type arp counter; }; }'
+      for end in 64 01; do
+        printf "\xff\xff\xff\xff\xff\xff\2\0\0\0\0\1\x08\6\0\1\x08\0\6\4\0\1\2\0\0\0\0\1\xc0\0\2\x$end\0\0\0\0\0\0\xc0\0\2\x$end" |
+          dd bs=42 iflag=fullblock status=none | socat -u - INTERFACE:eth0
+        sent
+      done`;
+    assert.deepEqual(duringFault(60, "all", shell), ["packets 0", "packets 1"]);
   });
 
   it("lets TCP pass if it only parts the load balancers", () => {
