@@ -58,7 +58,9 @@ function probeBars({ gaps, failures, answers }: Probe, x: Scale, from: number, t
       ({ at, error }) =>
         markup`<rect class="failure" x="${x(at)}" y="${BAR - 5}" width="1.5" height="8"><title>${at} s: ${error}</title></rect>`,
     ),
-    ...(longest ? [markup`<text x="${Math.min(x(longest.to) + 4, WIDTH - 60)}" y="12">${label(longest)}</text>`] : []),
+    ...(longest
+      ? [markup`<text x="${Math.min(x(longest.to) + 4, WIDTH - 60)}" y="12">${label(longest)}</text>`]
+      : []),
   ];
 }
 

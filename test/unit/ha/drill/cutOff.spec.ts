@@ -30,7 +30,13 @@ function duringFault(seconds: number, packets: string, shell: string): string[] 
 describe("a drill's fault on its host", () => {
   before(function () {
     need(this, "nft", "ip", "unshare");
-    if (spawnSync("unshare", ["--net", "nft", "add table netdev t { chain c { type filter hook egress device lo priority 0; }; }"]).status !== 0)
+    if (
+      spawnSync("unshare", [
+        "--net",
+        "nft",
+        "add table netdev t { chain c { type filter hook egress device lo priority 0; }; }",
+      ]).status !== 0
+    )
       pend(this, "this user can't have nftables in a network of its own");
   });
 
