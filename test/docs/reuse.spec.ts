@@ -21,6 +21,9 @@ import { pages, read, ROOT } from "./markdown";
 /** A version within the range of the package's peer dependency, but not the one that the checkout has. */
 const OWN_RANDOM = "4.21.6";
 
+const TSC = join(ROOT, "node_modules", "typescript-native", "bin", "tsc");
+const TYPES = ["--typeRoots", join(ROOT, "node_modules", "@types"), "--types", "node"];
+
 const sha256 = (text: string): string => createHash("sha256").update(text).digest("hex");
 const packageIn = (project: string): string => join(project, "node_modules", "ha-kubernetes");
 const filesIn = (directory: string): string[] =>
@@ -81,6 +84,30 @@ describe("the package, installed outside the checkout", function () {
     assert.equal(outside.run([process.execPath, "-p", program], projects.git), "3ha-kubernetes\n");
   });
 
+  it("has the files of earlier releases under their old paths, with their types", () => {
+    const exportsByPath = {
+      "etcd/etcdCluster": "EtcdCluster",
+      "rolling/rollingChange": "RollingChange",
+      "deprecated/index": "survives",
+      network: "Network",
+    };
+    const project = join(projects.tarball, "oldPaths");
+    const lines = Object.entries(exportsByPath).map(
+      ([path, name]) =>
+        `import { ${name} } from "ha-kubernetes/dist/components/${path}"; console.log(${name} === entry.${name});`,
+    );
+    mkdirSync(project);
+    writeFileSync(
+      join(project, "index.ts"),
+      ['import * as entry from "ha-kubernetes";', ...lines].join("\n"),
+    );
+    outside.run(
+      [TSC, "index.ts", "--ignoreConfig", "--strict", "--skipLibCheck", "--module", "node16", ...TYPES],
+      project,
+    );
+    assert.equal(outside.run([process.execPath, "index.js"], project), "true\n".repeat(lines.length));
+  });
+
   it("uses the program's own version of a Pulumi package", () => {
     const found = require.resolve("@pulumi/random/package.json", { paths: [packageIn(projects.tarball)] });
     assert.equal((JSON.parse(readFileSync(found, "utf8")) as { version: string }).version, OWN_RANDOM);
@@ -126,6 +153,12 @@ describe("the package, installed outside the checkout", function () {
         assert.equal(outside.run(["node_modules/.bin/ha", "--version"], projects[way]), `${version}\n`);
         for (const file of ["LICENSE", "CHANGELOG.md", "SECURITY.md"])
           assert(existsSync(join(packageIn(projects[way]), file)), file);
+      });
+
+      it("has the plugin for other languages", () => {
+        const plugin = join(packageIn(projects[way]), "provider");
+        assert(existsSync(join(plugin, "PulumiPlugin.yaml")));
+        assert.equal(require.resolve(plugin), join(packageIn(projects[way]), "dist", "provider", "main.js"));
       });
 
       it("has a policy pack that serves every rule", async () => {
@@ -253,14 +286,12 @@ describe("the package, installed outside the checkout", function () {
   });
 
   it("has the types that the examples need", () => {
-    const types = ["--typeRoots", join(ROOT, "node_modules", "@types"), "--types", "node"];
-    const tsc = join(ROOT, "node_modules", "typescript-native", "bin", "tsc");
     for (const at of [
       join(projects.tarball, "cluster"),
       join(projects.tarball, "reuse"),
       join(projects.git, "services"),
     ])
-      outside.run([tsc, "-p", "tsconfig.json", ...types], at);
+      outside.run([TSC, "-p", "tsconfig.json", ...TYPES], at);
   });
 });
 

@@ -28,6 +28,7 @@ phase_stage() {
 }
 
 phase_apply() {
+  require_claim
   secrets=$(cat)
   fetch_manifest
   # First, as the cluster's keys may have changed since this master was removed.
@@ -59,7 +60,7 @@ phase_apply() {
   step "labels" labels_service
   step "metrics" host_metrics
   step "backup" host_backup
-  rm -f "$BEGIN_WITH"
+  rm -f "$BEGIN_WITH" "$BEGIN_WITH.db"
 }
 
 # master_build: makes this host a control plane node. The first one fetches its remaining images while kubeadm waits for the control plane.
