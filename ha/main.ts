@@ -6,6 +6,7 @@ import { addBackup } from "./backup/backup";
 import { addCharts } from "./charts/charts";
 import { addCheck } from "./check/check";
 import { addDrift } from "./drift/drift";
+import { addDrill } from "./drill/drill";
 import { messageOf } from "./shared/errors";
 import { addEtcd } from "./etcd/etcd";
 import { addHealth } from "./health/health";
@@ -46,6 +47,7 @@ addRestore(program);
 addRebuild(program);
 addRepair(program);
 addReboot(program);
+addDrill(program);
 addAdopt(program);
 addCharts(program);
 

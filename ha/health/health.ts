@@ -4,6 +4,7 @@ import { expectedOf } from "../../components/resources/checks/expected";
 import { findingsTable, verdictOf } from "../../components/resources/checks/findings";
 import { checkOnce } from "../../components/resources/checks/runChecks";
 import { RELEASE } from "../../components/release";
+import { lastDrill } from "../drill/lastDrill";
 import { advisoryFindings } from "./advisories";
 import { findCauses, withNames, type Cause } from "./causes";
 import { judgeKubeconfig } from "./certificates";
@@ -71,9 +72,10 @@ async function check(hosts: Hosts, progress: Progress, { kubeconfig, builtWith }
     throw new Error(`no host answers, so the cluster's state is unknown; the first: ${first.error}`);
   }
   const cluster = findings.map((finding) => ({ ...finding, seen: withNames(finding.seen, access.hosts) }));
+  const drills = seen.nodes ? await lastDrill(running.kube).finally(() => running.kube.close()) : [];
   const ofState = [...judgeKubeconfig(kubeconfig), ...advisoryFindings(builtWith, new Date())];
   return findCauses(
-    [...judgeHosts(access, facts), ...cluster, ...workLeft(wantedOf(hosts), seen), ...ofState],
+    [...judgeHosts(access, facts), ...cluster, ...workLeft(wantedOf(hosts), seen), ...drills, ...ofState],
     access.hosts,
   );
 }
