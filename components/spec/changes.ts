@@ -5,6 +5,7 @@ import { caPath, CA_NAMES } from "./ownCas";
 import type { Problem } from "./problems";
 import { GIB } from "./profiles";
 import type { ClusterRecord, SettingKey } from "./record/record";
+import { generationOf, rotationProblems } from "./rotation";
 import { settingsLine } from "./textMap";
 import type { ClusterSpec } from "./types";
 import { pathProblems } from "./upgradePath";
@@ -68,6 +69,7 @@ export const SETTINGS: readonly Setting[] = [
   ),
   setting("versions", "by up", "The program whose version you change is [upgraded](upgrade.md)"),
   setting("upgrade", "by up", "The values apply to the next upgrade, or other change that restarts nodes"),
+  setting("rotation", "by up", "A higher counter [replaces that key](rotation.md). A lower one is refused"),
   setting("endpoint.address", "never", "The value is in the kubeconfig of every node", [
     "endpoint.address",
     (c) => c.endpoint.address,
@@ -206,7 +208,7 @@ export const SETTINGS: readonly Setting[] = [
   setting("hosts[].rack, zone", "on new hosts", "A node keeps the rack and the zone with which it joined"),
   setting("hosts[].labels, taints", "by up", "The Node is updated, and no kubelet restarts"),
   ...CA_NAMES.map((ca) =>
-    setting(caPath(ca), "never", "Every node and pod trusts this CA, and kubeadm can't replace it", [
+    setting(caPath(ca), "never", `To [replace the CA](rotation.md#your-own-ca), raise \`rotation.${ca}\` in the same edit`, [
       ca,
       (c) => c.caFingerprints[caPath(ca)],
     ]),
@@ -253,6 +255,7 @@ export function recordedSettings({ settings }: ClusterRecord): ClusterRecord["se
 /** Settings that a node notes when it is built, "KEY<tab>VALUE" a line; it refuses other values. */
 export function noteOfNode(cluster: Cluster): string {
   return fixedValues(cluster)
+    .filter(({ key }) => !CA_NAMES.some((ca) => ca === key && generationOf(cluster, ca) > 0))
     .map(({ key, now }) => `${key}\t${now}`)
     .join("\n");
 }
@@ -261,17 +264,20 @@ export function noteOfNode(cluster: Cluster): string {
 export function changesSince(record: ClusterRecord, cluster: Cluster): Problem[] {
   const settings = recordedSettings(record);
   const fixed = fixedValues(cluster)
-    .filter(({ key, now }) => (settings[key] ?? now) !== now)
+    .filter(({ key, now }) => (settings[key] ?? now) !== now && !cluster.rotation?.raised.some((ca) => ca === key))
     .map(({ key, path, now }) => ({
       path,
       value: now || "nothing",
       message: `was ${settings[key] || "nothing"} when the cluster was built, and up can't change that on a running cluster`,
-      cure: "take the change back, or build a new cluster beside this one",
+      cure: CA_NAMES.some((ca) => ca === key)
+        ? `take the change back, or raise rotation.${key} to replace the CA`
+        : "take the change back, or build a new cluster beside this one",
     }));
   return [
     ...fixed,
     ...unverifiableName(record, cluster),
     ...changedHosts(record, cluster),
     ...pathProblems(record, cluster),
+    ...rotationProblems(record, cluster),
   ];
 }

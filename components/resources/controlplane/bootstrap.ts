@@ -1,5 +1,6 @@
 import { PRE_STOP_SECONDS } from "../../objects/pods";
 import { JOINER } from "../pki/pki";
+import { joinerGroup } from "../../spec/rotation";
 import { toYaml } from "../../spec/yaml";
 import { OWN_NAMESPACE, REMOVED_ANNOTATION } from "../../spec/wellKnown";
 import { STEERING_POLICIES } from "./steeringPolicies";
@@ -93,7 +94,7 @@ function joinerMay(rules: readonly Rule[], namespace?: string): object[] {
  * joins, a policy that limits the joiner to Secrets of type bootstrap.kubernetes.io/token, and a ConfigMap that marks the
  * initialisation as complete.
  */
-export const BOOTSTRAP_OBJECTS = [
+const OBJECTS: readonly object[] = [
   { apiVersion: "v1", kind: "Namespace", metadata: { name: OWN_NAMESPACE } },
   // The policies of steeringPolicies.ts narrow these rights, as RBAC can't.
   ...joinerMay(
@@ -156,9 +157,19 @@ export const BOOTSTRAP_OBJECTS = [
     metadata: { name: "ha-kubernetes", namespace: "kube-system" },
     data: { initialised: "true" },
   },
-]
-  .map((object) => toYaml(object))
-  .join("---\n");
+];
+
+/** These objects as YAML. @param generation of the joiner's certificate: from the first rotation on only its group has the joiner's rights */
+export function bootstrapObjects(generation: number): string {
+  const subjects = [{ apiGroup: "rbac.authorization.k8s.io", kind: "Group", name: joinerGroup(generation) }];
+  const bindsJoiner = ({ roleRef }: { roleRef?: { name: string } }): boolean => roleRef?.name === JOINER;
+  return OBJECTS.map((object) =>
+    toYaml(generation > 0 && bindsJoiner(object) ? { ...object, subjects } : object),
+  ).join("---\n");
+}
+
+/** The objects of a cluster whose joiner was never replaced. */
+export const BOOTSTRAP_OBJECTS = bootstrapObjects(0);
 
 /** systemd's unit of the approver of kubelets' serving certificates. */
 export const APPROVER_UNIT = watcherUnit(

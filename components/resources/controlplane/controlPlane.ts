@@ -1,6 +1,5 @@
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import * as random from "@pulumi/random";
 import { BACKUP_SCRIPT, backupFiles, backupSecrets, backupVariables } from "../etcd/backup";
 import { backupParameters } from "../etcd/backupTurns";
 import { etcdEndpoints, IDENTITY_SCRIPT, MEMBER_SCRIPTS, STACKED_ETCDCTL_ENV } from "../etcd/config";
@@ -14,12 +13,14 @@ import { nodeLabels } from "../node/labels";
 import { stageSecrets } from "../node/registries";
 import { NODE_SCRIPTS } from "../node/scripts";
 import type { NamedSecrets } from "../../objects/secrets";
+import { encryptionKey } from "../pki/certificates";
 import type { Pki } from "../pki/pki";
 import { guardOf } from "../change/lockOfUp";
 import { readyAfter, type StagedGroup } from "../change/rollingChange";
+import { generationOf, GENERATIONS_FILE, generationsOf, generationsText } from "../../spec/rotation";
 import type { ClusterSpec, HostSpec } from "../../spec/types";
 import { ADMISSION, auditPolicy, authenticationConfig, encryptionConfig } from "./apiFiles";
-import { APPROVER_UNIT, BOOTSTRAP_OBJECTS, COREDNS_PATCH, LEAVE_UNIT, NODE_LABELS_UNIT } from "./bootstrap";
+import { APPROVER_UNIT, bootstrapObjects, COREDNS_PATCH, LEAVE_UNIT, NODE_LABELS_UNIT } from "./bootstrap";
 import { flagLines } from "./flags";
 import { initConfig, masterJoinConfig } from "./kubeadm";
 import { ETCD_METRICS_PORT } from "../../spec/wellKnown";
@@ -65,7 +66,10 @@ export class ControlPlane extends HostGroup {
   constructor(name: string, args: ControlPlaneArgs, opts?: pulumi.ComponentResourceOptions) {
     super("ha-kubernetes:index:ControlPlane", name, {}, opts);
     const { cluster, pki } = args;
-    const keys = args.encryptionKeys ?? newEncryptionKey(`${name}-encryption`, this).apply((key) => [key]);
+    const first = args.encryptionKeys ?? encryptionKey(`${name}-encryption`, this).apply((key) => [key]);
+    const keys = pulumi
+      .output({ later: [...pki.laterEncryptionKeys], first })
+      .apply((all) => [...all.later, ...all.first]);
     const secrets = {
       ...secretsOf(cluster, pki, keys),
       ...backupSecrets(cluster, "master", args.secrets),
@@ -150,7 +154,7 @@ function masterScript(name: string, cluster: ClusterSpec, parent: pulumi.Resourc
         "audit-policy.yaml": auditPolicy(cluster),
         "authentication.yaml": authenticationConfig(cluster),
         "admission.yaml": ADMISSION,
-        "bootstrap.yaml": BOOTSTRAP_OBJECTS,
+        "bootstrap.yaml": bootstrapObjects(generationOf(cluster, "admin")),
         "coredns.yaml": COREDNS_PATCH,
         "approver.service": APPROVER_UNIT,
         reserved: reservedWords(cluster),
@@ -167,6 +171,8 @@ function masterScript(name: string, cluster: ClusterSpec, parent: pulumi.Resourc
         ...(cluster.topology === "stacked" ? MEMBER_SCRIPTS : []),
         IDENTITY_SCRIPT,
         join(scripts, "keys.sh"),
+        join(scripts, "rotation.sh"),
+        join(scripts, "admin.sh"),
         join(scripts, "api.sh"),
         join(scripts, "stacked.sh"),
         join(scripts, "dns.sh"),
@@ -197,13 +203,6 @@ function originParameters(
   return { first: String(!joined && turn === 0), joins: String(joined), others: others.join(",") };
 }
 
-/** 32 random bytes in base64. */
-function newEncryptionKey(name: string, parent: pulumi.Resource): pulumi.Output<string> {
-  // The 32 characters of the password are the key. RandomBytes would store its secret in plain text, as the resource's id.
-  const { result } = new random.RandomPassword(name, { length: 32, special: false }, { parent });
-  return result.apply((password) => Buffer.from(password, "ascii").toString("base64"));
-}
-
 /** Names and addresses that a node must not have in its certificate, one per line, and the service network. */
 function reservedWords({ endpoint, hosts, controlPlane, network }: ClusterSpec): string {
   const others = [...hosts.loadBalancers, ...hosts.etcd]
@@ -219,6 +218,7 @@ function secretsOf(
   pki: Pki,
   encryptionKeys: pulumi.Input<readonly string[]>,
 ): Record<string, pulumi.Input<string>> {
+  const generations = generationsOf(cluster);
   const at = (file: string) => `/etc/kubernetes/pki/${file}`;
   return {
     [at("ca.crt")]: pki.clusterCa.trusted,
@@ -235,5 +235,6 @@ function secretsOf(
       [at("apiserver-etcd-client.key")]: pki.apiserverEtcdClient.keyPem,
     }),
     "/etc/kubernetes/ha/encryption.yaml": pulumi.secret(encryptionKeys).apply(encryptionConfig),
+    ...(generations && { [GENERATIONS_FILE]: generationsText(generations) }),
   };
 }

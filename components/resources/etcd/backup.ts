@@ -7,6 +7,7 @@ import { shellFile } from "../../host/script";
 import { s3Credentials } from "../../objects/s3";
 import { namedSecret, type NamedSecrets } from "../../objects/secrets";
 import { etcdRole } from "../../spec/hosts/etcdHosts";
+import { GENERATIONS_FILE, generationsOf } from "../../spec/rotation";
 import type { ClusterSpec, EtcdBackupStore } from "../../spec/types";
 
 /** Shell file that installs the backup on etcd hosts and masters. */
@@ -54,7 +55,7 @@ export function backupFiles(cluster: ClusterSpec, role: Role): Record<string, st
       KEEP_DAYS: keepDays,
       STORE: backupVariables(cluster)["BACKUP_STORE"] ?? "",
       SSH_TARGET: ssh ? `-p ${ssh.port} ${ssh.user}@${ssh.address}` : "",
-      KEY_FILES: role === "master" ? KEY_FILES : "",
+      KEY_FILES: role === "master" ? KEY_FILES + (generationsOf(cluster) ? ` ${GENERATIONS_FILE}` : "") : "",
     }),
     ...(ssh && { "backup.known_hosts": `${knownAs(ssh)} ${ssh.hostKey}` }),
     // With this file restic reads no other CAs.

@@ -5,6 +5,7 @@ import { DIRECT_SCRIPT } from "../../host/directScript";
 import { proxySecrets } from "../../host/egress";
 import type { NamedSecrets } from "../../objects/secrets";
 import type { Pki } from "../pki/pki";
+import { ROTATION_SCRIPT } from "../pki/rotationScript";
 import { guardOf } from "../change/lockOfUp";
 import { readyAfter, type StagedGroup } from "../change/rollingChange";
 import type { ScrapeTarget } from "../../spec/scrapeTarget";
@@ -75,6 +76,7 @@ export class EtcdCluster extends HostGroup {
           BACKUP_SCRIPT,
           ...MEMBER_SCRIPTS,
           IDENTITY_SCRIPT,
+          ROTATION_SCRIPT,
           join(__dirname, "scripts/change.sh"),
           join(__dirname, "scripts/etcd.sh"),
         ],

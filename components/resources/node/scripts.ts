@@ -1,9 +1,11 @@
 import { join } from "node:path";
 import { DIRECT_SCRIPT } from "../../host/directScript";
+import { ROTATION_SCRIPT } from "../pki/rotationScript";
 
 /** Shell files that masters and workers share, in their order. */
 export const NODE_SCRIPTS = [
   DIRECT_SCRIPT,
+  ROTATION_SCRIPT,
   ...[
     "preflight.sh",
     "defaults.sh",
@@ -16,6 +18,7 @@ export const NODE_SCRIPTS = [
     "node.sh",
     "render.sh",
     "change.sh",
+    "rotation.sh",
     "ready.sh",
     "data-directories.sh",
     "wipe.sh",

@@ -1,5 +1,6 @@
 import { createPublicKey } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
+import * as random from "@pulumi/random";
 import * as tls from "@pulumi/tls";
 import { CA_HOURS, LEAF } from "./validity";
 
@@ -126,4 +127,11 @@ export function signingKey(name: string, parent: pulumi.Resource, existing?: pul
   }
   const key = new tls.PrivateKey(name, KEY, { parent });
   return { publicPem: key.publicKeyPem, keyPem: key.privateKeyPem };
+}
+
+/** Makes a key that encrypts Secrets: 32 random bytes in base64. */
+export function encryptionKey(name: string, parent: pulumi.Resource): pulumi.Output<string> {
+  // The 32 characters of the password are the key. RandomBytes would store its secret in plain text, as the resource's id.
+  const { result } = new random.RandomPassword(name, { length: 32, special: false }, { parent });
+  return result.apply((password) => Buffer.from(password, "ascii").toString("base64"));
 }

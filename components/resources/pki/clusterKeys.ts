@@ -1,4 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
+import { CA_NAMES } from "../../spec/ownCas";
+import { generationOf, type Generations } from "../../spec/rotation";
+import type { ClusterSpec } from "../../spec/types";
 import type { ExistingCa } from "./certificates";
 
 /** A CA as text, PEM. */
@@ -21,6 +24,8 @@ export interface ClusterKeys {
   readonly encryptionKeys: readonly string[];
   /** Id of the cluster, of which its hosts and backups have a copy. */
   readonly clusterId: string;
+  /** The counters of `rotation` that these keys belong to; absent: 0. */
+  readonly generations?: Generations;
 }
 
 /** Converts the keys of a living cluster to arguments of `HaCluster`. */
@@ -37,4 +42,14 @@ export function withKeys(keys: pulumi.Output<ClusterKeys>) {
     encryptionKeys: keys.encryptionKeys,
     clusterId: pulumi.unsecret(keys.clusterId),
   };
+}
+
+/** The same without the CAs that a rotation has replaced since. @param generations those of the keys */
+export function withKeysStillUsed(
+  cluster: ClusterSpec,
+  keys: pulumi.Output<ClusterKeys>,
+  generations: Generations = {},
+): Partial<ReturnType<typeof withKeys>> & { keyGenerations: Generations } {
+  const replaced = CA_NAMES.filter((ca) => generationOf(cluster, ca) > (generations[ca] ?? 0));
+  return { ...withKeys(keys), ...Object.fromEntries(replaced.map((ca) => [ca, undefined])), keyGenerations: generations };
 }

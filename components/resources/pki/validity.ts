@@ -1,6 +1,6 @@
 /**
  * Validity of CAs: 10 years, as kubeadm's. Nothing renews them early. Once one has expired, the tls provider replaces its certificate and all that
- * it has signed, but the hosts of a running cluster refuse another CA (docs/operations/certificates.md).
+ * it has signed, but a running cluster takes another CA only by a rotation, before that day (docs/operations/rotation.md).
  *
  * @see https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-certs/
  */

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { recordedSettings, settingsOf } from "../changes";
 import { ConfigError } from "../problems";
+import { generationsOf } from "../rotation";
 import { addOnsIn } from "../services";
 import type { ClusterSpec } from "../types";
 import { fromFlat, toFlat } from "./flatRecord";
@@ -22,6 +23,7 @@ export function builtWith(cluster: Omit<ClusterSpec, "warnings">, before: BuiltW
     settings: { ...settings, ...recordedSettings(earlier), ...settings },
     versions: { etcd, containerd, runc, cniPlugins, calico, kubeRouter },
     addOns: addOnsIn(cluster),
+    rotation: generationsOf(cluster),
     hosts: Object.values(cluster.hosts)
       .flat()
       .map(({ name, address, role, otherRoles, ssh }) => {

@@ -81,6 +81,8 @@ export const recordSchema = z.object({
     .optional(),
   // Versions of the add-ons that are on. Earlier releases skip the key, install their own versions, and write a record without it.
   addOns: z.record(z.string(), z.string()).optional(),
+  // The counters above 0. Earlier releases skip the key, and refuse a config that has them.
+  rotation: z.record(z.string(), z.int()).optional(),
   hosts: z.array(hostSchema),
   adopted: z.boolean(),
 });

@@ -13,6 +13,8 @@ phase_api_start() {
   api_take_etcd_servers
   systemctl start kubelet
   await_api_server 180 0.2
+  # A restored snapshot may give the rights to an admin who has been replaced since.
+  admin_bind only
   api_started
 }
 

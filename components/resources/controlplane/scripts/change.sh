@@ -114,6 +114,7 @@ control_plane_give() {
     if [ -n "$1" ] || differs "$program.yaml"; then give "$program.yaml"; fi
   done
   api_take_etcd_servers
+  serve_both_cas
 }
 
 control_plane_started() {

@@ -24,6 +24,7 @@ cluster_answers() {
 # master_admin: issues this host's administrator's kubeconfig. Every master has the CA, so none needs a token to join.
 master_admin() {
   [ -e "$ADMIN" ] || kubeadm init phase kubeconfig admin --config /etc/kubernetes/ha/init.yaml
+  admin_kubeconfig
 }
 
 # no_other_cluster: ends with an error if another master may still run, as `kubeadm init` would then begin a second cluster, or if external etcd
@@ -67,6 +68,7 @@ etcd_range() {
 
 # master_init: begins a new cluster.
 master_init() {
+  ! admin_group || master_admin
   # The job must not inherit the ssh session and the lock, which have to end with this script.
   admit_when_ready 3>&- 4>&- 9>&- &
   # One attempt: the next run resets this host first.
@@ -85,11 +87,13 @@ master_init() {
 # name was removed. A new cluster may refuse the request, and does not need it.
 admit_when_ready() {
   retry 240 2 master_answers || return 0
+  admin_bind only
   node_admit own_kubectl || true
 }
 
 # cluster_objects: the joiner's rights, the cluster's id, and the changes of kubeadm's CoreDNS.
 cluster_objects() {
+  admin_bind only
   bootstrap_objects
   own_kubectl -n kube-system patch configmap ha-kubernetes --patch "{\"data\": {\"id\": \"$(cluster_mark)\"}}"
   own_kubectl -n kube-system patch deployment coredns --patch "$(embedded coredns.yaml)"

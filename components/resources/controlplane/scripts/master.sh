@@ -34,9 +34,11 @@ phase_apply() {
   node_rejoin
   rm -f "$NEXT_ENCRYPTION"
   if node_is_built; then
+    same_generations
     same_keys
     keep_key_name
     hold_back_keys
+    keep_old_keys
   fi
   write_secrets
   step "files" master_files
@@ -179,8 +181,11 @@ api_answers() {
 # component_certificate: issues the certificate with which controller-manager and scheduler serve their metrics, so that Prometheus can verify
 # it.
 component_certificate() {
+  certificate_lasts "$PKI/component.crt" || new_component_certificate
+}
+
+new_component_certificate() {
   local crt="$PKI/component.crt" key="$PKI/component.key"
-  ! certificate_lasts "$crt" || return 0
   openssl ecparam -genkey -name prime256v1 -noout | put_file "$key" 0600
   openssl req -new -key "$key" -subj "/CN=${param[host]}" |
     openssl x509 -req -days 1095 -CA "$PKI/ca.crt" -CAkey "$PKI/ca.key" -set_serial "0x$(openssl rand -hex 16)" -extfile <(

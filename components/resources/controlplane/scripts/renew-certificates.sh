@@ -12,6 +12,7 @@ readonly RENEWAL=$STATE_DIR/certificates-renewed
 phase_renew() {
   # Without --config kubeadm would read its config from the API, which may refuse the old certificates.
   kubeadm certs renew all --config /etc/kubernetes/ha/init.yaml
+  serve_both_cas
   systemctl restart kubelet-serving-approver
 }
 

@@ -48,3 +48,13 @@ restart_readers() {
   any_of '/etcd\.(yaml|service)$' "$@" || return 0
   etcd_restart || die "$failure" "another change on this host" "on the host: journalctl -u etcd -n 50"
 }
+
+# rotate_host: see pki/scripts/rotation.sh. A member reads its own certificates for each connection, but its CAs only when it starts.
+rotate_host() {
+  rotate_trust etcdCa "$ETCD_PKI/ca.crt"
+  if rotates etcdCa sign; then
+    take_sent "$ETCD_PKI" {server,peer,admin}.{key,crt}
+  else
+    step "restart" etcd_restart || die "$failure" "another fault of this host" "on the host: journalctl -u etcd -n 50; then pulumi up again"
+  fi
+}

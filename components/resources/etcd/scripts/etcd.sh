@@ -88,6 +88,7 @@ etcd_install() {
 # etcd_secrets: writes the member's certificates and keys.
 etcd_secrets() {
   [ ! -e "$ETCD_LOG" ] || same_cas "$ETCD_PKI/ca.crt"
+  keep_trust etcdCa "$ETCD_PKI/ca.crt"
   write_secrets
   # Right after write_secrets, as a running member reads these files for each new connection. The administrator's key stays readable by root
   # only.

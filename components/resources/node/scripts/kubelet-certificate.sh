@@ -36,3 +36,23 @@ kubelet_use_rotating_file() {
   systemctl restart kubelet
   rm -f "$KUBELET_STALE"
 }
+
+readonly KUBELET_NEW_KEY=${KUBELET_CLIENT%/*}/kubelet-client-repair.key
+
+# kubelet_request [SUBJECT]: makes a new key for this node's kubelet, and prints a certificate request for it.
+kubelet_request() {
+  mkdir -p "${KUBELET_NEW_KEY%/*}"
+  (umask 077 && openssl ecparam -genkey -name prime256v1 -noout >"$KUBELET_NEW_KEY")
+  openssl req -new -key "$KUBELET_NEW_KEY" -subj "${1:-/CN=kubelet}"
+}
+
+# kubelet_install CERTIFICATE: stores the certificate of kubelet_request as the kubelet does, which refuses to rotate anything but a link.
+kubelet_install() {
+  local file
+  file=${KUBELET_CLIENT%current.pem}$(date +%Y-%m-%d-%H-%M-%S).pem
+  (umask 077 && cat - "$KUBELET_NEW_KEY" <<<"$1" >"$file")
+  sync "$file"
+  ln -sfn "$file" "$KUBELET_CLIENT.new"
+  mv -fT "$KUBELET_CLIENT.new" "$KUBELET_CLIENT"
+  rm -f "$KUBELET_NEW_KEY"
+}

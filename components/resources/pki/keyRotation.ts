@@ -1,0 +1,88 @@
+import { remote } from "@pulumi/command";
+import * as pulumi from "@pulumi/pulumi";
+import { connectionTo } from "../../host/connection";
+import { hooksOf } from "../../host/hooks";
+import { noteCommandLine, valueOf } from "../../host/outputs";
+import { afterPrerequisites } from "../../host/prerequisites";
+import type { KeyGoal } from "../../plan/rotation";
+import { keyGoalOf } from "../../plan/rotationRefusals";
+import { oldestMaster } from "../../spec/hosts/origins";
+import type { ClusterSpec } from "../../spec/types";
+import { rotate } from "../../steps/rotation";
+import { KeyOperations } from "../../steps/rotationOperations";
+import { hostsOf, LockOfUp } from "../change/lockOfUp";
+import type { StagedGroup } from "../change/rollingChange";
+import { withRun } from "../change/runOfUp";
+import { workId } from "../change/workId";
+import { newKeysOf } from "./newKeys";
+import type { Pki } from "./pki";
+
+/** What `clusterFromConfig` has seen of a rotation. */
+export interface RotationSeen {
+  /** Whether stages are left. */
+  readonly workLeft: boolean;
+  /** Hosts that join or leave in this run. */
+  readonly changing: KeyGoal["changing"];
+}
+
+/** Arguments of {@link KeyRotation}. */
+interface KeyRotationArgs {
+  readonly cluster: ClusterSpec;
+  readonly pki: Pki;
+  readonly privateKey?: pulumi.Input<string> | undefined;
+  readonly seen?: RotationSeen | undefined;
+  /** The hosts by role, and what must be done before the old keys go. They wait for this component, so they are made after it. */
+  readonly later: Promise<{ readonly groups: readonly StagedGroup[]; readonly after: pulumi.Resource[] }>;
+}
+
+/**
+ * Brings a running cluster to the keys of the config, in two hooks. The first one puts them into use before any host gets the config, so the
+ * hosts' own resources, the load balancers and the provider need to know only the new keys. The second one drops the old keys.
+ */
+export class KeyRotation extends pulumi.ComponentResource {
+  /** Resource to depend on for hosts that use the config's keys. */
+  readonly changed: pulumi.Resource;
+  /** Resource to depend on for hosts that have dropped all old keys which nothing needs. */
+  readonly finished: pulumi.Resource;
+
+  constructor(name: string, args: KeyRotationArgs, opts?: pulumi.ComponentResourceOptions) {
+    super("ha-kubernetes:index:KeyRotation", name, {}, opts);
+    const { cluster, pki, privateKey, seen, later } = args;
+    const host = oldestMaster(cluster);
+    if (!host) throw new Error("a cluster without control plane nodes can't rotate keys");
+    const keys = newKeysOf(cluster, pki);
+    const work = workId(name, seen?.workLeft === true, this);
+    const create = pulumi.unsecret(
+      pulumi.all([keys, work]).apply(([made, id]) => `true ${Object.values(made().ids).join(" ")} work=${id}`),
+    );
+    const lock = cluster.living ? LockOfUp.of(args) : undefined;
+    const steps = async (part: "change" | "finish"): Promise<void> => {
+      const made = (await valueOf(keys))?.();
+      if (!made) throw new Error("the new keys were left out of this run. Next: pulumi up without --target");
+      const scripts = Object.fromEntries((await later).groups.map(({ role, script }) => [role, script?.text]));
+      const goal = { ...keyGoalOf(cluster, seen?.changing ?? []), ids: made.ids };
+      const operations = new KeyOperations(await hostsOf(args), { scripts }, made);
+      await lock
+        ?.during((held) =>
+          withRun(this, { ...args, lock: held }, (run) => rotate({ ...run, cluster: operations }, goal, part)),
+        )
+        .finally(() => operations.close());
+    };
+    const command = (part: "change" | "finish", dependsOn: pulumi.ResourceOptions["dependsOn"]): remote.Command => {
+      const made = new remote.Command(
+        `${name}-${part}`,
+        { connection: connectionTo(host, privateKey), create, logging: remote.Logging.None, addPreviousOutputInEnv: false },
+        { parent: this, dependsOn, ...(lock && { hooks: hooksOf(() => steps(part)) }) },
+      );
+      noteCommandLine(made, create);
+      lock?.covers(made);
+      return made;
+    };
+    this.changed = command("change", afterPrerequisites());
+    this.finished = command(
+      "finish",
+      later.then<pulumi.Input<pulumi.Resource>[]>(({ after }) => [this.changed, ...after]),
+    );
+    this.registerOutputs();
+  }
+}
