@@ -88,7 +88,10 @@ export function keysIn(output: string): HostKeys["keys"] {
     (Object.entries(seen) as [Key, (typeof seen)[Key]][])
       .filter(([, { trusted, uses }]) => trusted.length + uses.length > 0)
       .map(([key, held]) => {
-        const note = new RegExp(`/${key}:(\\w+)$`, "m").exec(fact("stages"))?.[1] as HostStage | "done" | undefined;
+        const note = new RegExp(`/${key}:(\\w+)$`, "m").exec(fact("stages"))?.[1] as
+          | HostStage
+          | "done"
+          | undefined;
         return [key, { ...held, generation: generations[key] ?? 0, ...(note && { stage: note }) }];
       }),
   );

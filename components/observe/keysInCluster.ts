@@ -18,7 +18,10 @@ export const ANNOUNCED = "ha-kubernetes.io/ca-announced";
 export const DELEGATION = "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication";
 
 /** Its fields. */
-export const DELEGATED = { clusterCa: "client-ca-file", frontProxyCa: "requestheader-client-ca-file" } as const;
+export const DELEGATED = {
+  clusterCa: "client-ca-file",
+  frontProxyCa: "requestheader-client-ca-file",
+} as const;
 
 /** Where the add-ons run that don't follow a key by themselves. Calico's CNI plugin has a token for a day, which calico-node writes when it starts. */
 const ADD_ONS = { clusterCa: TRUSTED_NAMESPACES, serviceAccountKey: ["calico-system"] };
@@ -76,7 +79,8 @@ export async function addOnsOf(kube: Kube, key: keyof typeof ADD_ONS): Promise<W
   for (const namespace of ADD_ONS[key])
     for (const kind of ["daemonsets", "deployments", "statefulsets"]) {
       const path = `/apis/apps/v1/namespaces/${namespace}/${kind}`;
-      for (const one of await kube.list<Workload>(path)) found.push({ ...one, path: `${path}/${one.metadata.name}` });
+      for (const one of await kube.list<Workload>(path))
+        found.push({ ...one, path: `${path}/${one.metadata.name}` });
     }
   return found.filter(({ spec }) => spec.template.spec?.automountServiceAccountToken !== false);
 }
@@ -97,7 +101,8 @@ async function keysInCluster(
   const [info, delegation] = [await kube.get<WithData>(CLUSTER_INFO), await kube.get<WithData>(DELEGATION)];
   const [announced, since] = info?.metadata.annotations?.[ANNOUNCED]?.split(" ") ?? [];
   const [, joinCas = ""] = /certificate-authority-data: *(\S+)/.exec(info?.data?.["kubeconfig"] ?? "") ?? [];
-  const delegated = (key: keyof typeof DELEGATED): string[] => caIds(delegation?.data?.[DELEGATED[key]] ?? "");
+  const delegated = (key: keyof typeof DELEGATED): string[] =>
+    caIds(delegation?.data?.[DELEGATED[key]] ?? "");
   // The pods of a restored snapshot may have started with the CA in it, before the controller-manager wrote the new one.
   const restored = async (): Promise<boolean> => {
     for (const namespace of since === undefined ? [] : ADD_ONS.clusterCa)
@@ -110,7 +115,10 @@ async function keysInCluster(
     joinCas: caIds(atob(joinCas)),
     announced,
     delegated: { clusterCa: delegated("clusterCa"), frontProxyCa: delegated("frontProxyCa") },
-    addOns: { clusterCa: await marks("clusterCa", several("clusterCa") || (await restored())), serviceAccountKey: await marks("serviceAccountKey") },
+    addOns: {
+      clusterCa: await marks("clusterCa", several("clusterCa") || (await restored())),
+      serviceAccountKey: await marks("serviceAccountKey"),
+    },
     oldPods: several("clusterCa") && since !== undefined ? await podsBefore(kube, since) : [],
     tokens: keys.includes("serviceAccountKey") ? await tokens(kube) : [],
   };
@@ -157,6 +165,8 @@ async function tokens(kube: Kube): Promise<KeysInCluster["tokens"]> {
     fieldSelector: "type=kubernetes.io/service-account-token",
   });
   return found.flatMap(({ metadata: { namespace, name }, data }) =>
-    data?.["token"] === undefined ? [] : [{ name: `${namespace}/${name}`, signer: signerOfToken(atob(data["token"])) }],
+    data?.["token"] === undefined
+      ? []
+      : [{ name: `${namespace}/${name}`, signer: signerOfToken(atob(data["token"])) }],
   );
 }

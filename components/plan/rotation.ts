@@ -123,7 +123,9 @@ export function planRotation(state: KeyState): RotationPlan {
   const when = (condition: boolean, stage: Stage): Stage[] =>
     condition && stage.keys.length > 0 ? [stage] : [];
   const distrusted = (key: Key): boolean =>
-    state.holders(key).some((holder) => holder.host.role === "master" && !holder.trusted.includes(state.id(key)));
+    state
+      .holders(key)
+      .some((holder) => holder.host.role === "master" && !holder.trusted.includes(state.id(key)));
   const addOns = (key: keyof KeysInCluster["addOns"]): Stage[] =>
     when(keys.includes(key) && (state.others(key, cluster?.addOns[key]) || distrusted(key)), {
       do: "restartAddOns",
@@ -145,7 +147,10 @@ export function planRotation(state: KeyState): RotationPlan {
       ...onHosts(state, "sign", restarting),
       ...onHosts(state, "renew", restarting),
       ...addOns("serviceAccountKey"),
-      ...when((goal.generations.encryptionKey ?? 0) > 0 && rewrites, { do: "rewrite", keys: ["encryptionKey"] }),
+      ...when((goal.generations.encryptionKey ?? 0) > 0 && rewrites, {
+        do: "rewrite",
+        keys: ["encryptionKey"],
+      }),
     ],
     finish: [...onHosts(state, "drop", going), ...when(true, { do: "retract", keys: delegated })],
     waits,
@@ -157,7 +162,8 @@ function adminStages(state: KeyState): Stage[] {
   const signs = onHosts(state, "sign", ["admin"]);
   const holders = state.holders("admin");
   const first = holders.find(({ stage }) => stage === "drop") ?? holders[0];
-  const revokes = signs.length > 0 || first?.stage === "drop" || state.others("admin", state.seen.cluster?.admins);
+  const revokes =
+    signs.length > 0 || first?.stage === "drop" || state.others("admin", state.seen.cluster?.admins);
   if (!first || !revokes) return signs;
   return [...signs, { do: "drop", keys: ["admin"], steps: [step(state, "drop", [first.host], ["admin"])] }];
 }
@@ -166,7 +172,9 @@ function adminStages(state: KeyState): Stage[] {
 function usersOf(state: KeyState, key: Key): string[] {
   const { oldPods = [], tokens = [], announced } = state.seen.cluster ?? {};
   const trusted = new Set(state.holders(key).flatMap((holder) => holder.trusted));
-  const oldTokens = tokens.filter(({ signer }) => signer !== state.id(key) && (trusted.has(signer) || signer === "unknown"));
+  const oldTokens = tokens.filter(
+    ({ signer }) => signer !== state.id(key) && (trusted.has(signer) || signer === "unknown"),
+  );
   const users: Partial<Record<Key, readonly string[]>> = {
     clusterCa: announced === state.id(key) ? oldPods : [],
     serviceAccountKey: oldTokens.map(({ name }) => name),
@@ -220,7 +228,8 @@ function onHosts(state: KeyState, stage: HostStage, keys: readonly Key[]): Stage
 function step({ goal }: KeyState, stage: HostStage, hosts: readonly Host[], keys: readonly Key[]): Restart {
   const role = hosts[0]?.role;
   // etcd reads its own certificates for each connection, but its CAs only when it starts.
-  const etcd = keys.includes("etcdCa") && stage !== "sign" && (role === "etcd" || goal.topology === "stacked");
+  const etcd =
+    keys.includes("etcdCa") && stage !== "sign" && (role === "etcd" || goal.topology === "stacked");
   const api = role === "master" && stage !== "renew" && !keys.includes("admin");
   const interrupts: Service[] = [...(etcd ? (["etcd"] as const) : []), ...(api ? (["api"] as const) : [])];
   const programs = [

@@ -28,7 +28,9 @@ export function keyRefusals(state: KeyState, plan: RotationPlan): Refusal[] {
   );
   if (joining.length > 0 && early.length === 0)
     for (const wait of plan.waits)
-      texts.push(`${namesIn(joining).join(", ")} would join with the new key alone, but ${describeWait(wait)}`);
+      texts.push(
+        `${namesIn(joining).join(", ")} would join with the new key alone, but ${describeWait(wait)}`,
+      );
   return texts.map((text) => ({ text }));
 }
 
@@ -36,10 +38,13 @@ export function keyRefusals(state: KeyState, plan: RotationPlan): Refusal[] {
 export function unseen({ goal, seen }: KeyState, stages: readonly Stage[]): Refusal[] {
   // The admin's stages need no more than the control plane nodes, and may be what gives the package its access back.
   const adminFirst = stages[0]?.keys[0] === "admin";
-  const keys: readonly Key[] = adminFirst ? ["admin"] : [...goal.raised, ...stages.flatMap((stage) => stage.keys)];
+  const keys: readonly Key[] = adminFirst
+    ? ["admin"]
+    : [...goal.raised, ...stages.flatMap((stage) => stage.keys)];
   const silent = seen.hosts.filter(
     ({ name, problem }) =>
-      problem !== undefined && goal.hosts.some((host) => host.name === name && keys.some((key) => takesPart(host, key))),
+      problem !== undefined &&
+      goal.hosts.some((host) => host.name === name && keys.some((key) => takesPart(host, key))),
   );
   const texts = silent.map(
     ({ name, problem }) =>
@@ -123,7 +128,8 @@ export function describeRotation({ change, finish, waits }: RotationPlan): strin
       if (programs.length > 0)
         byPrograms.set(programs.join(", "), [...(byPrograms.get(programs.join(", ")) ?? []), ...hosts]);
     const restarts = [...byPrograms].map(
-      ([programs, hosts]) => `${programs} on ${hosts.length > 7 ? `${hosts.length} hosts` : hosts.join(", ")}`,
+      ([programs, hosts]) =>
+        `${programs} on ${hosts.length > 7 ? `${hosts.length} hosts` : hosts.join(", ")}`,
     );
     return `  ${i + 1}. ${describeStage(stage)}${restarts.length > 0 ? `; restarts ${restarts.join("; ")}` : ""}`;
   });

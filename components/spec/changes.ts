@@ -208,10 +208,12 @@ export const SETTINGS: readonly Setting[] = [
   setting("hosts[].rack, zone", "on new hosts", "A node keeps the rack and the zone with which it joined"),
   setting("hosts[].labels, taints", "by up", "The Node is updated, and no kubelet restarts"),
   ...CA_NAMES.map((ca) =>
-    setting(caPath(ca), "never", `To [replace the CA](rotation.md#your-own-ca), raise \`rotation.${ca}\` in the same edit`, [
-      ca,
-      (c) => c.caFingerprints[caPath(ca)],
-    ]),
+    setting(
+      caPath(ca),
+      "never",
+      `To [replace the CA](rotation.md#your-own-ca), raise \`rotation.${ca}\` in the same edit`,
+      [ca, (c) => c.caFingerprints[caPath(ca)]],
+    ),
   ),
 ];
 
@@ -264,7 +266,9 @@ export function noteOfNode(cluster: Cluster): string {
 export function changesSince(record: ClusterRecord, cluster: Cluster): Problem[] {
   const settings = recordedSettings(record);
   const fixed = fixedValues(cluster)
-    .filter(({ key, now }) => (settings[key] ?? now) !== now && !cluster.rotation?.raised.some((ca) => ca === key))
+    .filter(
+      ({ key, now }) => (settings[key] ?? now) !== now && !cluster.rotation?.raised.some((ca) => ca === key),
+    )
     .map(({ key, path, now }) => ({
       path,
       value: now || "nothing",

@@ -43,7 +43,9 @@ export const rotationSchema = z
       .meta(about("Namespaces whose pods and token Secrets do not keep an old key from being dropped.")),
   })
   .optional()
-  .meta(about("Counters that [replace keys](operations/rotation.md) of the running cluster. Never lower one."));
+  .meta(
+    about("Counters that [replace keys](operations/rotation.md) of the running cluster. Never lower one."),
+  );
 
 /** Section `rotation`, and how it differs from the last complete `up`. */
 export interface RotationSpec {
@@ -71,7 +73,9 @@ export function generationOf({ rotation }: Pick<ClusterSpec, "rotation">, key: K
 /** The counters above 0; undefined if there is none. */
 export function generationsOf(cluster: Pick<ClusterSpec, "rotation">): Generations | undefined {
   const keys = KEYS.filter((key) => generationOf(cluster, key) > 0);
-  return keys.length > 0 ? Object.fromEntries(keys.map((key) => [key, generationOf(cluster, key)])) : undefined;
+  return keys.length > 0
+    ? Object.fromEntries(keys.map((key) => [key, generationOf(cluster, key)]))
+    : undefined;
 }
 
 /** The counters as control plane nodes note them, in {@link GENERATIONS_FILE}. */
@@ -114,6 +118,8 @@ export function rotationProblems(record: ClusterRecord, cluster: Omit<ClusterSpe
         cure: `write ${before} again`,
       };
     if (now === before) return undefined;
+    if (key === "etcdCa" && cluster.topology === "external")
+      return { message: "can't be raised with external etcd", cure: `write ${before} again` };
     const later = `write ${before} again and run pulumi up; then raise it`;
     if ((record.format ?? 0) < FIRST_FORMAT)
       return { message: "can't be raised by the first pulumi up of this release", cure: later };
@@ -130,6 +136,8 @@ export function rotationProblems(record: ClusterRecord, cluster: Omit<ClusterSpe
   };
   return KEYS.flatMap((key) => {
     const problem = problemOf(key);
-    return problem ? [{ path: `rotation.${key}`, value: String(generationOf(cluster, key)), ...problem }] : [];
+    return problem
+      ? [{ path: `rotation.${key}`, value: String(generationOf(cluster, key)), ...problem }]
+      : [];
   });
 }

@@ -67,7 +67,9 @@ function assumed({ hosts, raised }: KeyGoal): KeysSeen {
     hosts: hosts.map((host) => ({
       name: host.name,
       keys: Object.fromEntries(
-        raised.filter((key) => takesPart(host, key)).map((key) => [key, { ...old, uses: onNodes(key) ? ["old"] : [] }]),
+        raised
+          .filter((key) => takesPart(host, key))
+          .map((key) => [key, { ...old, uses: onNodes(key) ? ["old"] : [] }]),
       ),
     })),
   };

@@ -82,7 +82,10 @@ export class KeyOperations extends Operations implements KeyCluster {
   }
 
   /** A host gets a private key only when it begins to sign with it. */
-  private async filesFor(remote: Remote, { stage, keys = "" }: Readonly<Record<string, string>>): Promise<string> {
+  private async filesFor(
+    remote: Remote,
+    { stage, keys = "" }: Readonly<Record<string, string>>,
+  ): Promise<string> {
     const files: Record<string, string> = {};
     for (const key of keys.split(",").map((one) => one.split("=")[0] as Key)) {
       const trusted = this.keys.trusted[key];
@@ -120,7 +123,10 @@ export class KeyOperations extends Operations implements KeyCluster {
     );
     // By the clock that stamps new pods.
     const time = await (await this.controlPlaneNode()).run("date -u +%FT%TZ");
-    await kube.patch(CLUSTER_INFO, { metadata: { annotations: { [ANNOUNCED]: `${id} ${time}` } }, data: { kubeconfig } });
+    await kube.patch(CLUSTER_INFO, {
+      metadata: { annotations: { [ANNOUNCED]: `${id} ${time}` } },
+      data: { kubeconfig },
+    });
   }
 
   /** As `kubectl rollout restart` does, but only once for each key. */
@@ -143,7 +149,9 @@ export class KeyOperations extends Operations implements KeyCluster {
     const paths: string[] = [];
     // All names first, as a list's next page expires after five minutes.
     for await (const page of this.kube.pages<WithData>("/api/v1/secrets"))
-      paths.push(...page.map(({ metadata }) => `/api/v1/namespaces/${metadata.namespace}/secrets/${metadata.name}`));
+      paths.push(
+        ...page.map(({ metadata }) => `/api/v1/namespaces/${metadata.namespace}/secrets/${metadata.name}`),
+      );
     const rewrite = async (path: string): Promise<void> => {
       await this.kube.patch(path, {}).catch((error: unknown) => {
         throw new AdvisedError({
@@ -173,5 +181,8 @@ function isRolledOut({ metadata, spec, status = {} }: Workload): boolean {
     "desiredNumberScheduled" in status
       ? ["updatedNumberScheduled", "numberAvailable"]
       : ["replicas", "updatedReplicas", "availableReplicas"];
-  return status["observedGeneration"] === metadata.generation && counts.every((one) => (status[one] ?? 0) === wanted);
+  return (
+    status["observedGeneration"] === metadata.generation &&
+    counts.every((one) => (status[one] ?? 0) === wanted)
+  );
 }

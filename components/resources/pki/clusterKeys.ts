@@ -51,5 +51,9 @@ export function withKeysStillUsed(
   generations: Generations = {},
 ): Partial<ReturnType<typeof withKeys>> & { keyGenerations: Generations } {
   const replaced = CA_NAMES.filter((ca) => generationOf(cluster, ca) > (generations[ca] ?? 0));
-  return { ...withKeys(keys), ...Object.fromEntries(replaced.map((ca) => [ca, undefined])), keyGenerations: generations };
+  return {
+    ...withKeys(keys),
+    ...Object.fromEntries(replaced.map((ca) => [ca, undefined])),
+    keyGenerations: generations,
+  };
 }

@@ -53,25 +53,39 @@ export class KeyRotation extends pulumi.ComponentResource {
     const keys = newKeysOf(cluster, pki);
     const work = workId(name, seen?.workLeft === true, this);
     const create = pulumi.unsecret(
-      pulumi.all([keys, work]).apply(([made, id]) => `true ${Object.values(made().ids).join(" ")} work=${id}`),
+      pulumi
+        .all([keys, work])
+        .apply(([made, id]) => `true ${Object.values(made().ids).join(" ")} work=${id}`),
     );
     const lock = cluster.living ? LockOfUp.of(args) : undefined;
     const steps = async (part: "change" | "finish"): Promise<void> => {
       const made = (await valueOf(keys))?.();
       if (!made) throw new Error("the new keys were left out of this run. Next: pulumi up without --target");
-      const scripts = Object.fromEntries((await later).groups.map(({ role, script }) => [role, script?.text]));
+      const scripts = Object.fromEntries(
+        (await later).groups.map(({ role, script }) => [role, script?.text]),
+      );
       const goal = { ...keyGoalOf(cluster, seen?.changing ?? []), ids: made.ids };
       const operations = new KeyOperations(await hostsOf(args), { scripts }, made);
       await lock
         ?.during((held) =>
-          withRun(this, { ...args, lock: held }, (run) => rotate({ ...run, cluster: operations }, goal, part)),
+          withRun(this, { ...args, lock: held }, (run) =>
+            rotate({ ...run, cluster: operations }, goal, part),
+          ),
         )
         .finally(() => operations.close());
     };
-    const command = (part: "change" | "finish", dependsOn: pulumi.ResourceOptions["dependsOn"]): remote.Command => {
+    const command = (
+      part: "change" | "finish",
+      dependsOn: pulumi.ResourceOptions["dependsOn"],
+    ): remote.Command => {
       const made = new remote.Command(
         `${name}-${part}`,
-        { connection: connectionTo(host, privateKey), create, logging: remote.Logging.None, addPreviousOutputInEnv: false },
+        {
+          connection: connectionTo(host, privateKey),
+          create,
+          logging: remote.Logging.None,
+          addPreviousOutputInEnv: false,
+        },
         { parent: this, dependsOn, ...(lock && { hooks: hooksOf(() => steps(part)) }) },
       );
       noteCommandLine(made, create);

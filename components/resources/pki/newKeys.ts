@@ -27,7 +27,8 @@ export function newKeysOf(cluster: ClusterSpec, pki: Pki): pulumi.Output<() => N
   const checked = (ca: (typeof CA_NAMES)[number]) =>
     pulumi.output(pki[ca].signer).apply((signer) => {
       if (cluster.rotation?.raised.includes(ca)) requireUsable(ca, signer);
-      return signer;
+      // Without the comments and blank lines that an own CA may have, as hosts find it in their files by its text.
+      return { ...signer, certPem: `${certificatesIn(signer.certPem)[0]}\n` };
     });
   const { serviceAccounts } = pki;
   const all = pulumi.output({
@@ -66,7 +67,11 @@ export function newKeysOf(cluster: ClusterSpec, pki: Pki): pulumi.Output<() => N
 }
 
 /** @throws unless the hosts could sign with this CA */
-export function requireUsable(name: string, { certPem, keyPem }: { certPem: string; keyPem: string }, now = new Date()): void {
+export function requireUsable(
+  name: string,
+  { certPem, keyPem }: { certPem: string; keyPem: string },
+  now = new Date(),
+): void {
   const certificate = new X509Certificate(certPem);
   const fits = (): boolean => {
     try {

@@ -97,14 +97,23 @@ export class Pki extends pulumi.ComponentResource {
     ) => issue(`${name}-${part}`, issuer, { commonName, uses: ["client"], ...more }, this);
     const [ofEtcd, ofAdmin] = [after("etcdCa"), after("admin", "clusterCa")];
     const generation = generationOf(cluster, "admin");
-    this.apiserverEtcdClient = client(`apiserver-etcd-client${ofEtcd}`, this.etcdCa, "kube-apiserver-etcd-client");
+    this.apiserverEtcdClient = client(
+      `apiserver-etcd-client${ofEtcd}`,
+      this.etcdCa,
+      "kube-apiserver-etcd-client",
+    );
     this.etcdAdmin = client(`etcd-admin${ofEtcd}`, this.etcdCa, "etcd-admin");
-    this.joiner = client(`joiner${ofAdmin}`, this.clusterCa, JOINER, { small: true, ...(generation > 0 && { organization: joinerGroup(generation) }) });
+    this.joiner = client(`joiner${ofAdmin}`, this.clusterCa, JOINER, {
+      small: true,
+      ...(generation > 0 && { organization: joinerGroup(generation) }),
+    });
     // This group is bound to cluster-admin; unlike system:masters it can be revoked.
     const admin = client(`admin${ofAdmin}`, this.clusterCa, "kubernetes-admin", {
       organization: adminGroup(generation),
     });
-    this.members = new Map(cluster.hosts.etcd.map((host) => [host.name, this.issueMember(name, host, ofEtcd)]));
+    this.members = new Map(
+      cluster.hosts.etcd.map((host) => [host.name, this.issueMember(name, host, ofEtcd)]),
+    );
 
     this.kubeconfig = kubeconfig(cluster, this.clusterCa.trusted, admin);
     const identity = {

@@ -26,7 +26,9 @@ export async function keepOldCredentials(): Promise<void> {
 
 /** The HTTP status that m1 gets from a server of the lab; "000" if the handshake is refused. @param options of curl, with the credential */
 export async function statusOf(url: string, options: string): Promise<string> {
-  return (await runOn("m1", `curl -sk -m 20 -o /dev/null -w '%{http_code}' ${options} ${url} || true`)).trim();
+  return (
+    await runOn("m1", `curl -sk -m 20 -o /dev/null -w '%{http_code}' ${options} ${url} || true`)
+  ).trim();
 }
 
 /** Options of curl for a client certificate on m1. @param path without its extension */

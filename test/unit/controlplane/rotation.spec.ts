@@ -23,10 +23,24 @@ encryptionAlgorithm: ECDSA-P256
 `;
 
 function newCa(name: string): { pem: string; key: string } {
-  const both = execFileSync("openssl", [
-    ...["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", `/CN=${name}`],
-    ...["-addext", "keyUsage=critical,keyCertSign", "-keyout", "-"],
-  ], { stdio: "pipe" }).toString();
+  const both = execFileSync(
+    "openssl",
+    [
+      ...[
+        "req",
+        "-x509",
+        "-newkey",
+        "ec",
+        "-pkeyopt",
+        "ec_paramgen_curve:P-256",
+        "-nodes",
+        "-subj",
+        `/CN=${name}`,
+      ],
+      ...["-addext", "keyUsage=critical,keyCertSign", "-keyout", "-"],
+    ],
+    { stdio: "pipe" },
+  ).toString();
   const at = both.indexOf("-----BEGIN CERTIFICATE");
   return { key: both.slice(0, at), pem: both.slice(at) };
 }
@@ -50,7 +64,9 @@ describe("the files of a control plane node in a rotation, as kubeadm makes them
         shell: [
           "resources/pki/scripts/rotation.sh",
           ...["kubelet-certificate", "rotation"].map((name) => `resources/node/scripts/${name}.sh`),
-          ...["keys", "rotation", "admin", "change", "master"].map((name) => `resources/controlplane/scripts/${name}.sh`),
+          ...["keys", "rotation", "admin", "change", "master"].map(
+            (name) => `resources/controlplane/scripts/${name}.sh`,
+          ),
           "observe/scripts/keys.sh",
         ],
         variables: { ETCD_ENDPOINTS: "" },
@@ -110,10 +126,21 @@ describe("the files of a control plane node in a rotation, as kubeadm makes them
     assert.equal(await stage("trust", [OLD_KEY, NEW_KEY]), "verifies=old, signers=1, kubeconfig=2, old new");
     // As after a killed run, too.
     for (let i = 0; i < 2; i++)
-      assert.equal(await stage("sign", [NEW_KEY, OLD_KEY]), "verifies=old, verifies=new, signers=1, kubeconfig=2, new old");
-    assert.equal(await stage("drop", [NEW_KEY, OLD_KEY]), "verifies=new, signers=1, kubeconfig=1, new old, new");
+      assert.equal(
+        await stage("sign", [NEW_KEY, OLD_KEY]),
+        "verifies=old, verifies=new, signers=1, kubeconfig=2, new old",
+      );
+    assert.equal(
+      await stage("drop", [NEW_KEY, OLD_KEY]),
+      "verifies=new, signers=1, kubeconfig=1, new old, new",
+    );
 
-    const admin = keysIn(await run("phase_rotate; kubeadm certs renew admin.conf --config /var/init.yaml; tell_keys master >&3", ["stage=sign", "keys=admin=2"])).admin;
+    const admin = keysIn(
+      await run(
+        "phase_rotate; kubeadm certs renew admin.conf --config /var/init.yaml; tell_keys master >&3",
+        ["stage=sign", "keys=admin=2"],
+      ),
+    ).admin;
     assert.deepEqual(admin, { trusted: ["2"], uses: [], generation: 2, stage: "done" });
   });
 });

@@ -21,6 +21,7 @@ import {
 const of = (config: RawConfig) => builtWith(parseCluster(config));
 const refused = "when the cluster was built, and up can't change that on a running cluster";
 const CURE = "fix: take the change back, or build a new cluster beside this one";
+const ROTATE = "fix: take the change back, or raise rotation.etcdCa to replace the CA";
 
 /** A change of a living cluster that must be refused, and how that begins. */
 const REFUSED: [title: string, config: () => unknown, expected: string][] = [
@@ -178,15 +179,15 @@ describe("a living cluster's CAs", () => {
     });
 
   it("can't be exchanged, and fingerprints say which is which", () => {
-    deepEqual(changed(own, other), [`${ETCD}: ${named(other)} was ${named(own)} ${refused}`, CURE]);
+    deepEqual(changed(own, other), [`${ETCD}: ${named(other)} was ${named(own)} ${refused}`, ROTATE]);
   });
 
   it("can't become the operator's own where the package made them", () => {
-    deepEqual(changed(NONE, own), [`${ETCD}: ${named(own)} was none ${refused}`, CURE]);
+    deepEqual(changed(NONE, own), [`${ETCD}: ${named(own)} was none ${refused}`, ROTATE]);
   });
 
   it("can't be made anew where the operator's own were given", () => {
-    deepEqual(changed(own, NONE), [`${ETCD}: none was ${named(own)} ${refused}`, CURE]);
+    deepEqual(changed(own, NONE), [`${ETCD}: none was ${named(own)} ${refused}`, ROTATE]);
   });
 
   it("are told apart by each of their keys in the config", () => {

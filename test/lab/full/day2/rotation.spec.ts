@@ -47,19 +47,28 @@ function answersTo(options: string, path = "/api/v1/nodes"): Promise<string[]> {
 
 /** The names of the keys under which etcd has Secrets. */
 async function keysOfSecrets(): Promise<string[]> {
-  const names = await etcdctl("m1", "get /registry/secrets/ --prefix | grep -ao 'k8s:enc:secretbox:v1:[^:]*'");
+  const names = await etcdctl(
+    "m1",
+    "get /registry/secrets/ --prefix | grep -ao 'k8s:enc:secretbox:v1:[^:]*'",
+  );
   return [...new Set(names.trim().split("\n"))];
 }
 
 async function assertPasswordIsKept(): Promise<void> {
-  assert.equal(atob(await kubectl("get", "secret", "kept", "-o", "jsonpath={.data.password}")), "correct horse");
+  assert.equal(
+    atob(await kubectl("get", "secret", "kept", "-o", "jsonpath={.data.password}")),
+    "correct horse",
+  );
 }
 
 /** Puts the lab's kubeconfig on m1, as a certificate and a key. */
 async function keepKubeconfig(path: string): Promise<void> {
   const text = await readFile(join(lab.dir, "kubeconfig"), "utf8");
   for (const [field, extension] of Object.entries({ certificate: "crt", key: "key" }))
-    await runOn("m1", `echo ${new RegExp(`client-${field}-data: (\\S+)`).exec(text)?.[1]} | base64 -d >${path}.${extension}`);
+    await runOn(
+      "m1",
+      `echo ${new RegExp(`client-${field}-data: (\\S+)`).exec(text)?.[1]} | base64 -d >${path}.${extension}`,
+    );
 }
 
 async function upAndSave(): Promise<void> {
@@ -80,10 +89,14 @@ describe("the keys of a compact cluster with a worker that 0.5.0 has built", fun
     await waitFor(120, "--for=condition=Ready", "pod/reader");
     await keepOldCredentials();
     await keepKubeconfig(`${OLD}/first`);
-    const token = "kubectl --kubeconfig /etc/kubernetes/admin.conf get secret robot -o jsonpath={.data.token}";
+    const token =
+      "kubectl --kubeconfig /etc/kubernetes/admin.conf get secret robot -o jsonpath={.data.token}";
     await runOn("m1", `${token} | base64 -d >${OLD}/token`);
     await etcdctl("m1", `snapshot save ${OLD}/etcd.db`);
-    await writeFile(SNAPSHOT, gunzipSync(Buffer.from(await runOn("m1", `gzip -1c ${OLD}/etcd.db | base64`), "base64")));
+    await writeFile(
+      SNAPSHOT,
+      gunzipSync(Buffer.from(await runOn("m1", `gzip -1c ${OLD}/etcd.db | base64`), "base64")),
+    );
   });
 
   it("lock a leaked kubeconfig out, with no restart", async () => {
@@ -93,7 +106,16 @@ describe("the keys of a compact cluster with a worker that 0.5.0 has built", fun
     await upAndSave();
     assert.deepEqual(await answersTo(certificate(`${OLD}/first`)), ["403", "403", "403"]);
     await assert.rejects(runOn("m1", `kubectl --kubeconfig ${OLD}/admin.conf get nodes`), /Forbidden/);
-    const joiner = ["auth", "can-i", "create", "secrets", "-n", "kube-system", "--as", "ha-kubernetes:joiner"];
+    const joiner = [
+      "auth",
+      "can-i",
+      "create",
+      "secrets",
+      "-n",
+      "kube-system",
+      "--as",
+      "ha-kubernetes:joiner",
+    ];
     await assert.rejects(kubectl(...joiner));
     await assertPasswordIsKept();
     assert.deepEqual(await processesOn(...MASTERS, "w1"), before);
@@ -103,11 +125,13 @@ describe("the keys of a compact cluster with a worker that 0.5.0 has built", fun
   it("are replaced by an `up` that is killed, which `ha health` tells", async () => {
     await setCounters({ encryptionKey: 1, serviceAccountKey: 1, clusterCa: 1, frontProxyCa: 1, etcdCa: 1 });
     assert.match(await preview(), /1\. trust the new .*restarts etcd, control plane, kubelet on m1, m2, m3/);
-    const killed = await disturbedUp(
-      (started) => afterSaying(started, /m2: trust/, 3),
-      ({ child }) => child.kill("SIGKILL"),
+    const killed = await withClients(() =>
+      disturbedUp(
+        (started) => afterSaying(started, /m2: trust/, 3),
+        ({ child }) => child.kill("SIGKILL"),
+      ),
     );
-    assert(killed);
+    assert(killed.result);
     assert.match(await rotationFinding(), /clusterCa.* is unfinished/);
   });
 
@@ -122,7 +146,8 @@ describe("the keys of a compact cluster with a worker that 0.5.0 has built", fun
     assert.match(finding, /pods started before it was replaced: default\/reader\./);
     assert.match(finding, /Secrets have tokens that it has signed: default\/robot\./);
     assert.deepEqual(await answersTo(OLD_TOKEN, "/api"), ["200", "200", "200"]);
-    for (const address of SERVERS) await runOn("m1", `curl -fsS --cacert ${OLD}/pki/ca.crt https://${address}:6443/readyz`);
+    for (const address of SERVERS)
+      await runOn("m1", `curl -fsS --cacert ${OLD}/pki/ca.crt https://${address}:6443/readyz`);
     await assertUpChangesNothing();
   });
 
@@ -131,7 +156,8 @@ describe("the keys of a compact cluster with a worker that 0.5.0 has built", fun
     await withClients(upAndSave);
     assert.deepEqual(await answersTo(OLD_TOKEN, "/api"), ["401", "401", "401"]);
     assert.deepEqual(await answersTo(certificate(`${OLD}/second`)), ["401", "401", "401"]);
-    const proxy = (directory: string): string => `${certificate(`${directory}/pki/front-proxy-client`)} -H 'X-Remote-User: someone'`;
+    const proxy = (directory: string): string =>
+      `${certificate(`${directory}/pki/front-proxy-client`)} -H 'X-Remote-User: someone'`;
     assert.deepEqual(await answersTo(proxy(OLD)), ["401", "401", "401"]);
     assert.deepEqual(await answersTo(proxy("/etc/kubernetes")), ["403", "403", "403"]);
     for (const address of [...SERVERS, "192.168.10.111"]) {
