@@ -1,6 +1,7 @@
+import type { Hosts } from "../../components/observe/hosts";
 import { keysOn } from "../../components/observe/keys";
 import { observeKeys } from "../../components/observe/keysInCluster";
-import type { RunningCluster } from "../../components/observe/runningCluster";
+import { RunningCluster } from "../../components/observe/runningCluster";
 import { KeyState, planRotation, takesPart } from "../../components/plan/rotation";
 import { describeWait } from "../../components/plan/rotationRefusals";
 import { namesIn } from "../../components/plan/wanted";
@@ -9,7 +10,8 @@ import { KEYS } from "../../components/spec/rotation";
 import { warn } from "./findings";
 
 /** A warning if a rotation is unfinished. It needs no config: the control plane nodes tell which keys were rotated, and how far. */
-export async function rotationFindings(cluster: RunningCluster): Promise<Finding[]> {
+export async function rotationFindings(running: Hosts): Promise<Finding[]> {
+  const cluster = new RunningCluster(running, { patience: 0, deadline: 60 });
   const { hosts: all, topology } = cluster.hosts.access;
   const masters = await cluster.hosts.each(keysOn, cluster.hosts.masters);
   const keys = KEYS.filter((key) =>
@@ -21,7 +23,8 @@ export async function rotationFindings(cluster: RunningCluster): Promise<Finding
     keys.map((key) => [key, Math.max(...masters.map((host) => host.keys[key]?.generation ?? 0))]),
   );
   const goal = { topology, hosts, generations, raised: [], ignoreNamespaces: [], changing: [] };
-  const state = new KeyState(goal, await observeKeys(cluster, keys, namesIn(hosts)));
+  const seen = await observeKeys(cluster, keys, namesIn(hosts)).finally(() => cluster.kube.close());
+  const state = new KeyState(goal, seen);
   const { change, finish, waits } = planRotation(state);
   const unfinished = new Set([...change, ...finish].flatMap((stage) => stage.keys));
   // Old encryption keys stay, so only their number tells of a new one that no node uses yet.

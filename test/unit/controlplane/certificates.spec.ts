@@ -32,6 +32,8 @@ describe("kubeadm's certificates on a master", () => {
           up() { master_update; phase_change_control_plane; [ -z "$trial" ] || trial_end 0; at_end=(); }
           ${phase}`,
         shell: [
+          "resources/pki/scripts/rotation.sh",
+          "resources/controlplane/scripts/rotation.sh",
           "resources/controlplane/scripts/keys.sh",
           "resources/controlplane/scripts/change.sh",
           "resources/controlplane/scripts/api.sh",

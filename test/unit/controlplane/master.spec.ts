@@ -49,6 +49,8 @@ describe("the first master, before it begins a cluster", () => {
         "resources/node/scripts/kubeadm-run.sh",
         "resources/controlplane/scripts/kubeadm.sh",
         "resources/controlplane/scripts/master.sh",
+        "resources/controlplane/scripts/rotation.sh",
+        "resources/controlplane/scripts/admin.sh",
       ],
     });
     assert.equal(status, 0, stderr);

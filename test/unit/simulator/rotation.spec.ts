@@ -95,7 +95,7 @@ class Site {
     } else if (event.is === "restart pod") model.restartPod("user");
     else if (event.is === "new token")
       model.data.token = model.running("master")[0]?.files.serviceAccountKey.own;
-    else if (event.is === "up") {
+    else {
       let left = event.after ?? Infinity;
       model.afterChange = () => {
         if (left-- !== 0) return;

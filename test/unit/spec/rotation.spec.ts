@@ -5,12 +5,13 @@ import type { OwnCas } from "../../../components/spec/ownCas";
 import { parseCluster } from "../../../components/spec/parse";
 import { builtWith } from "../../../components/spec/record/builtWith";
 import { testCa } from "../loadbalancer/certificates";
-import { goodConfig, problemsOf, without, type RawConfig } from "./configs";
+import { goodConfig, problemsOf, type RawConfig } from "./configs";
 
 const NONE: OwnCas = { clusterCa: undefined, frontProxyCa: undefined, etcdCa: undefined };
 
 function stacked(more: Record<string, unknown>): RawConfig {
-  return without(["e1", "e2", "e3"], goodConfig({ topology: "stacked", ...more }));
+  const config = goodConfig({ topology: "stacked", ...more });
+  return { ...config, hosts: config.hosts.filter((host) => host["role"] !== "etcd") };
 }
 
 describe("the counters of a running cluster", () => {

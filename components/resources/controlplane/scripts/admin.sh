@@ -32,7 +32,7 @@ admin_kubeconfig() {
   ! sed -n 's/^ *client-certificate-data: *//p' "$ADMIN" | base64 -d | openssl x509 -noout -subject | grep -qE "$group\\b" || return 0
   key=$(openssl ecparam -genkey -name prime256v1 -noout)
   certificate=$(client_certificate "/O=$KUBEADM_ADMINS/O=$group/CN=kubernetes-admin" 1095 <<<"$key")
-  with_field client-key-data "$key" <"$ADMIN" | with_field client-certificate-data "$certificate" | replace_file "$ADMIN"
+  with_field client-key-data "$key" "$ADMIN" | with_field client-certificate-data "$certificate" - | replace_file "$ADMIN"
 }
 
 # client_certificate SUBJECT DAYS: prints a certificate for the key on standard input.

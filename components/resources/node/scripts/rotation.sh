@@ -38,12 +38,12 @@ kubelet_trusts() {
 }
 
 kubeconfig_trusts() {
-  with_field certificate-authority-data "$(<"$NODE_CA")" <"$1" | replace_file "$1"
+  with_field certificate-authority-data "$(<"$NODE_CA")" "$1" | replace_file "$1"
 }
 
-# with_field NAME PEM: prints the kubeconfig on standard input with another value. It may be a key, so it is in no command line.
+# with_field NAME PEM FILE: prints a kubeconfig with another value. That may be a key, so it is in no command line.
 with_field() {
-  value=$(base64 -w0 <<<"$2") awk -v name="$1:" '$1 == name { sub(/:.*/, ": " ENVIRON["value"]) } { print }'
+  value=$(base64 -w0 <<<"$2") awk -v name="$1:" '$1 == name { sub(/:.*/, ": " ENVIRON["value"]) } { print }' "$3"
 }
 
 # kubelet_new_certificate: asks the API for a client certificate, as the kubelet does before its own expires.
