@@ -93,9 +93,7 @@ class Site {
       const snapshot = model.snapshots[event.pick % model.snapshots.length];
       if (snapshot && alive) model.restore(snapshot);
     } else if (event.is === "restart pod") model.restartPod("user");
-    else if (event.is === "new token")
-      model.data.token = model.running("master")[0]?.files.serviceAccountKey.own;
-    else {
+    else if (event.is === "up") {
       let left = event.after ?? Infinity;
       model.afterChange = () => {
         if (left-- !== 0) return;
@@ -104,7 +102,7 @@ class Site {
       };
       await this.up();
       model.afterChange = () => undefined;
-    }
+    } else model.data.token = model.running("master")[0]?.files.serviceAccountKey.own;
     model.check();
   }
 
