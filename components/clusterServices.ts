@@ -2,6 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { backupTargets, WorkloadBackup } from "./addons/backup";
 import type { ChartFile } from "./charts";
 import { Logs, logTargets, lokiAddress } from "./addons/logs";
+import { Metallb } from "./addons/metallb";
 import { MetricsServer, Monitoring } from "./addons/monitoring";
 import { monitoringNamespace } from "./objects/namespace";
 import { objectOptions } from "./objects/objectOptions";
@@ -11,14 +12,15 @@ import { tolerationsOf } from "./spec/hosts/taints";
 import type { ScrapeTarget } from "./spec/scrapeTarget";
 import { anySample } from "./spec/services";
 import { databaseClass } from "./spec/storageClasses";
-import type { ClusterSpec } from "./spec/types";
-import { MONITORING_NAMESPACE } from "./spec/wellKnown";
+import type { ClusterSpec, ServicesSpec } from "./spec/types";
+import { METALLB_NAMESPACE, MONITORING_NAMESPACE } from "./spec/wellKnown";
 import { Storage } from "./addons/storage";
 import { controlPlaneWorks, workerNodes } from "./spec/hosts/roles";
 
 /** Arguments of {@link clusterServices}. */
 export interface ClusterServicesArgs {
-  readonly cluster: ClusterSpec;
+  /** Only the services, if another tool has built the cluster. */
+  readonly cluster: ServicesSpec & Partial<ClusterSpec>;
   /** Values of the secret config keys that the cluster names. */
   readonly secrets: NamedSecrets | undefined;
   readonly cephChart: ChartFile | undefined;
@@ -39,14 +41,14 @@ export interface ClusterServices {
   readonly backupRepositoryPassword?: pulumi.Output<string>;
 }
 
-/** Installs the services that are enabled in a cluster's config: storage, monitoring, logs, backup and samples. */
+/** Installs the services that are enabled in a cluster's config: storage, MetalLB, monitoring, logs, backup and samples. */
 export function clusterServices(
   name: string,
   { cluster, secrets, cephChart, nfsChart, scrapeTargets, after }: ClusterServicesArgs,
   opts: pulumi.ComponentResourceOptions,
 ): ClusterServices {
-  const { monitoring, logs, backup, samples } = cluster;
-  const common = { secrets, controlPlaneWorks: controlPlaneWorks(cluster), after };
+  const { monitoring, logs, backup, samples, hosts, endpoint, network } = cluster;
+  const common = { secrets, controlPlaneWorks: hosts && controlPlaneWorks({ hosts }), after };
   const storage = new Storage(
     `${name}-storage`,
     {
@@ -54,11 +56,18 @@ export function clusterServices(
       storage: cluster.storage,
       cephChart,
       nfsChart,
-      tolerations: tolerationsOf(workerNodes(cluster)),
+      tolerations: tolerationsOf(hosts ? workerNodes({ hosts }) : []),
     },
     opts,
   );
   const afterStorage = [...after, ...storage.ready];
+  const metallb =
+    cluster.metallb &&
+    new Metallb(
+      `${name}-metallb`,
+      { after, controlPlaneWorks: common.controlPlaneWorks === true, metallb: cluster.metallb },
+      opts,
+    );
   const metricsServer = monitoring.metricsServer
     ? new MetricsServer(
         `${name}-metrics-server`,
@@ -83,14 +92,25 @@ export function clusterServices(
             ...scrapeTargets,
             ...logTargets(logs, MONITORING_NAMESPACE),
             ...backupTargets(backup),
+            ...(metallb?.scrapeTargets ?? []),
           ],
+          kubeProxy: network?.proxyMode !== "none",
           loki: lokiAddress(logs, MONITORING_NAMESPACE),
         },
         opts,
       )
     : undefined;
   const logStack = logs.enabled ? new Logs(`${name}-logs`, { ...stackArgs, logs }, opts) : undefined;
-  const workloadBackup = backup && new WorkloadBackup(`${name}-backup`, { ...common, backup, cluster }, opts);
+  const egress = endpoint && network && { ...cluster, endpoint, network };
+  // A MetalLB that the site has installed itself is a workload, and stays in the backups.
+  const excludedNamespaces = [...(backup?.excludedNamespaces ?? []), ...(metallb ? [METALLB_NAMESPACE] : [])];
+  const workloadBackup =
+    backup &&
+    new WorkloadBackup(
+      `${name}-backup`,
+      { ...common, backup: { ...backup, excludedNamespaces }, cluster: egress },
+      opts,
+    );
   const samplesStack = anySample(samples)
     ? new Samples(
         `${name}-sample`,
@@ -98,7 +118,7 @@ export function clusterServices(
         opts,
       )
     : undefined;
-  const services = [storage, metricsServer, monitoringStack, logStack, workloadBackup, samplesStack];
+  const services = [storage, metallb, metricsServer, monitoringStack, logStack, workloadBackup, samplesStack];
   return {
     ready: services.flatMap((service) => service?.ready ?? []),
     grafanaPassword: monitoringStack?.grafanaPassword,

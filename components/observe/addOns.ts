@@ -1,5 +1,5 @@
 /** Reads which add-ons a running cluster has. */
-import { TRUSTED_NAMESPACES } from "../spec/wellKnown";
+import { METALLB_NAMESPACE, TRUSTED_NAMESPACES } from "../spec/wellKnown";
 import type { Kube } from "./kube";
 import type { ApiObject, Controller, NodeObject } from "./objects";
 
@@ -42,7 +42,7 @@ export async function readImages(kube: Kube): Promise<string[]> {
   );
   const containers = (await Promise.all(lists))
     .flat()
-    .filter(({ metadata }) => TRUSTED_NAMESPACES.includes(metadata.namespace ?? ""))
+    .filter(({ metadata }) => [...TRUSTED_NAMESPACES, METALLB_NAMESPACE].includes(metadata.namespace ?? ""))
     .flatMap(({ spec: { template } }) => [
       template.spec?.containers ?? [],
       template.spec?.initContainers ?? [],

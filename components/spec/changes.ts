@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { unverifiableName } from "./endpoint";
 import { changedHosts, HOST_LISTS } from "./hosts/changedHosts";
+import { kubeProxyChange } from "./network";
 import { caPath, CA_NAMES } from "./ownCas";
 import type { Problem } from "./problems";
 import { GIB } from "./profiles";
@@ -110,7 +111,7 @@ export const SETTINGS: readonly Setting[] = [
   setting(
     "network.proxyMode",
     "by up",
-    "kube-proxy restarts on one node first, and then on a tenth of the nodes at a time. [New connections to Services fail](../networks.md#kube-proxys-mode) on a node while it restarts there",
+    "kube-proxy restarts on one node first, and then on a tenth of the nodes at a time. [New connections to Services fail](../networks.md#kube-proxys-mode) on a node while it restarts there. You can't change to `none` or away from it",
     ["network.proxyMode", (c) => c.network.proxyMode],
   ),
   setting(
@@ -125,6 +126,11 @@ export const SETTINGS: readonly Setting[] = [
     "network.bgp",
     "by up",
     "If you change `asn`, pods on nodes with the old number can't reach those on nodes with the new one, until all nodes have it",
+  ),
+  setting(
+    "metallb",
+    "by up",
+    "A Service whose address you remove [gets another one, or none](../traffic.md#changing-the-addresses)",
   ),
   setting("controlPlane.oidc", "by up", API_SERVERS, [
     "controlPlane.oidc",
@@ -280,6 +286,7 @@ export function changesSince(record: ClusterRecord, cluster: Cluster): Problem[]
   return [
     ...fixed,
     ...unverifiableName(record, cluster),
+    ...kubeProxyChange(record, cluster),
     ...changedHosts(record, cluster),
     ...pathProblems(record, cluster),
     ...rotationProblems(record, cluster),

@@ -88,7 +88,8 @@ export function unverifiableName(
   ];
 }
 
-function sameNetwork(text: string, address: number): boolean {
+/** Whether an address is in the /24 of a host. */
+export function sameNetwork(text: string, address: number): boolean {
   const network = parseCidr(`${text}/${NEIGHBOUR_BITS}`);
   return network !== undefined && contains(network, address);
 }

@@ -14,6 +14,7 @@ import { originsOf } from "./hosts/origins";
 import { kubeletRules, kubeletSpec } from "./kubelet";
 import { loadBalancerRule, preferredFirst } from "./loadBalancer";
 import { logsRules, logsSpec } from "./logs";
+import { metallbRules } from "./metallb";
 import { monitoringRules, monitoringSpec } from "./monitoring";
 import { networkRules, networkSpec } from "./network";
 import { caFingerprints, type OwnCas } from "./ownCas";
@@ -52,6 +53,7 @@ const CLUSTER_RULES: readonly Rule[] = [
   loadBalancerRule,
   endpointRule,
   ...networkRules,
+  ...metallbRules,
   ...kubeletRules,
   ...artifactsRules,
   urlsRule,
@@ -215,14 +217,18 @@ function programsOf(versions: ClusterConfig["versions"] = {}): Partial<ClusterSp
 }
 
 /** The services of a config with every default. @param kept versions of add-ons that hold where the config names none */
-function servicesSpec(config: ServicesConfig, kept: AddOnVersions = {}): ServiceInputs {
-  const { name, profile, storage, monitoring, logs, samples, backup } = config;
+function servicesSpec(
+  config: ServicesConfig & Pick<ClusterConfig, "metallb">,
+  kept: AddOnVersions = {},
+): ServiceInputs {
+  const { name, profile, storage, monitoring, logs, samples, backup, metallb } = config;
   const pinned = {
     storage: storageSpec(storage),
     monitoring: monitoringSpec(monitoring, profile),
     logs: logsSpec(logs, profile),
     samples: samplesSpec(samples),
     ...(backup && { backup: backupSpec(backup, name) }),
+    ...(metallb && { metallb }),
   };
   // Only of add-ons that are on, as the record has no others, and the next run must come to the same result.
   const on = addOnsIn(pinned);
@@ -242,6 +248,7 @@ function servicesSpec(config: ServicesConfig, kept: AddOnVersions = {}): Service
     logs: { ...pinned.logs, ...versioned },
     samples: samplesSpec(samples, differing(ADD_ONS)),
     ...(pinned.backup && { backup: { ...pinned.backup, ...versioned } }),
+    ...(metallb && { metallb: { ...metallb, ...versioned } }),
   };
 }
 

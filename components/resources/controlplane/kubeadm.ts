@@ -49,7 +49,7 @@ export function initConfig(cluster: ClusterSpec): string {
     },
     clusterConfig(cluster),
     kubeletConfig(cluster),
-    kubeProxyConfig(cluster),
+    ...(cluster.network.proxyMode === "none" ? [] : [kubeProxyConfig(cluster)]),
   );
 }
 
@@ -124,6 +124,7 @@ function clusterConfig(cluster: ClusterSpec) {
       serviceSubnet: network.serviceCidr,
       dnsDomain: network.dnsDomain,
     },
+    ...(network.proxyMode === "none" && { proxy: { disabled: true } }),
     etcd: etcd(cluster),
     apiServer: {
       certSANs: [endpoint.address, endpoint.dnsName, ...controlPlane.extraSans, "127.0.0.1", "localhost"],

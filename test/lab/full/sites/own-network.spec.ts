@@ -3,7 +3,6 @@ import { join } from "node:path";
 import { Engine } from "../../../../lab/engine";
 import type { EventFollower } from "../../../../lab/events";
 import * as hosts from "../../../../lab/hosts/hosts";
-import { BUNDLE_SERVER } from "../../../../lab/lab";
 import { operate, pulumiUp, readState } from "../../../../lab/up";
 import { assertChecksPassed } from "../../support/checks";
 import { MASTERS, STACKED, withNewHosts } from "../../support/cluster";
@@ -12,14 +11,10 @@ import { assertWiped } from "../../support/hostAssertions";
 import { nodeNames, readyNodes } from "../../support/kubectl";
 import { editConfig, lab, progress, runOn, saveKubeconfig } from "../../support/lab";
 import { startOwnBalancer } from "../../support/ownBalancer";
+import { IMPORT_NETWORK_IMAGE } from "../../support/ownNetwork/image";
 import { useSite } from "../../support/siteConfig";
 
 const NODES = [...MASTERS, "w1", "w2", "w3"];
-
-/** Stands in for the site's registry: imports the network's image, which the package does not install, as soon as containerd runs. */
-const IMPORT_IMAGE = `bundle=http://${BUNDLE_SERVER.address}:${BUNDLE_SERVER.port}
-  curl -fsS -o /root/network.tar "$bundle/$(curl -fsS $bundle/manifest.txt | awk '/kube-router/ { print $2 }')"
-  systemd-run --collect sh -c 'until /usr/local/bin/ctr -n k8s.io images import --local /root/network.tar; do sleep 3; done'`;
 
 describe("the site own-network.yaml, behind an external load balancer, whose program installs its own pod network", () => {
   let engine: Engine;
@@ -31,7 +26,7 @@ describe("the site own-network.yaml, behind an external load balancer, whose pro
     const root = join(lab.root, "test/lab/support/ownNetwork");
     engine = new Engine({ ...lab, root }, (await readState(lab))?.tools.pulumi ?? "");
     await startOwnBalancer("lb1");
-    await Promise.all(NODES.map((node) => runOn(node, IMPORT_IMAGE)));
+    await Promise.all(NODES.map((node) => runOn(node, IMPORT_NETWORK_IMAGE)));
     await runOn("lb1", "ip address add 192.168.10.100/32 dev host0");
     await useSite("own-network.yaml");
   });
