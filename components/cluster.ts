@@ -46,7 +46,7 @@ export class HaCluster extends pulumi.ComponentResource {
       cluster.artifacts.baseUrl,
     );
     const child = { parent: this };
-    const { pki, etcd, loadBalancers, controlPlane, workers, rolling, removal } = clusterHosts(
+    const { pki, etcd, loadBalancers, controlPlane, workers, rolling, removal, rotated } = clusterHosts(
       name,
       args,
       child,
@@ -88,7 +88,7 @@ export class HaCluster extends pulumi.ComponentResource {
       {
         cluster,
         privateKey,
-        after: [network, ...labels, ...networkCheck.ready, ...hosts, ...services.ready],
+        after: [network, ...labels, ...networkCheck.ready, ...hosts, ...rotated, ...services.ready],
       },
       child,
     );

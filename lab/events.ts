@@ -33,7 +33,7 @@ export interface TracedStep {
 
 /** Whether a message tells of a step of the plan. */
 export function isRollingStep({ urn, severity }: { urn?: string | undefined; severity: string }): boolean {
-  return severity === "info" && /:(RollingChange|HostRemoval)::/.test(urn ?? "");
+  return severity === "info" && /:(RollingChange|HostRemoval|KeyRotation)::/.test(urn ?? "");
 }
 
 /** Reads the engine's events while they are written: shows operations and errors, and notes the operations' times. */

@@ -12,6 +12,7 @@ export type Action =
         | "change_node"
         | "change_whole_node"
         | "api_restart"
+        | "rotate"
         | "undo_drift";
       /** Role whose script has the phase; the host's main role by default. */
       readonly role?: Role;

@@ -28,6 +28,7 @@ import { keptAddOns } from "./record/keptAddOns";
 import type { ClusterRecord } from "./record/record";
 import { dockerHubRule, registriesRule } from "./registries";
 import { removedFlagsRule } from "./removedFlags";
+import { rotationSpec } from "./rotation";
 import { applyRules, topologyOf, type Rule } from "./rules";
 import { samplesRules, samplesSpec } from "./samples";
 import { clusterSchema, servicesSchema, type ClusterConfig, type ServicesConfig } from "./schema";
@@ -182,6 +183,7 @@ function complete(
     architecture,
     versions: { ...versions, ...programsOf(first), ...record?.versions, ...programsOf(config.versions) },
     ...(config.upgrade && { upgrade: config.upgrade }),
+    ...(config.rotation && { rotation: rotationSpec(config.rotation, record) }),
     artifacts: artifactSource(config.artifacts),
     ...(config.proxy && { proxy: config.proxy }),
     ...(config.trustedCas && { trustedCas: config.trustedCas }),

@@ -16,6 +16,7 @@ import { PROFILE_NAMES, PROFILES, TOPOLOGIES } from "./profiles";
 import { versionsSchema } from "./programVersions";
 import { proxySchema } from "./proxy";
 import { registriesSchema } from "./registries";
+import { rotationSchema } from "./rotation";
 import { samplesSchema } from "./samples";
 import { about, byProfile, text } from "./schemaHelpers";
 import { sshSchema } from "./ssh";
@@ -54,6 +55,7 @@ export const clusterSchema = z
       ),
     versions: versionsSchema,
     upgrade: upgradeSchema,
+    rotation: rotationSchema,
     endpoint: endpointSchema,
     loadBalancer: loadBalancerSchema,
     network: networkSchema,

@@ -23,6 +23,7 @@ import type { Problem } from "./problems";
 import type { ProfileName, Topology } from "./profiles";
 import type { ProxySpec } from "./proxy";
 import type { RegistrySpec } from "./registries";
+import type { RotationSpec } from "./rotation";
 import type { SamplesSpec } from "./samples";
 import type { ClusterConfig } from "./schema";
 import type { StorageSpec as StorageSection } from "./storage";
@@ -94,6 +95,8 @@ export interface ClusterSpec {
   readonly versions: Versions;
   /** How rolling changes go through the nodes; absent: the defaults. */
   readonly upgrade?: UpgradeSpec;
+  /** Counters that replace keys; absent: none is looked at. */
+  readonly rotation?: RotationSpec;
   readonly artifacts: ArtifactSource;
   /** HTTP proxy for everything outside the cluster; absent: none. */
   readonly proxy?: ProxySpec;

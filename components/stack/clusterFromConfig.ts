@@ -2,11 +2,12 @@ import * as pulumi from "@pulumi/pulumi";
 import { accessTo, type Access } from "../access";
 import { HaCluster } from "../cluster";
 import type { HaClusterArgs } from "../clusterArgs";
+import { valueOf } from "../host/outputs";
 import { requirePrerequisites } from "../host/prerequisites";
 import { ownStack } from "../resources/change/storedHosts";
 import { NewHostsCheck } from "../resources/hostCheck/newHostsCheck";
 import { requireReleasedVip } from "../resources/loadbalancer/releasedVip";
-import { withKeys } from "../resources/pki/clusterKeys";
+import { withKeysStillUsed } from "../resources/pki/clusterKeys";
 import { RELEASE } from "../release";
 import { versionsInUse, versionWarnings } from "../spec/advisories";
 import type { ChosenVersions } from "../spec/availableVersions";
@@ -18,6 +19,7 @@ import { firstVersions } from "./firstVersions";
 import { PendingValues } from "./pendingValues";
 import { previewPlan, runningImages } from "./preview";
 import { runningVersion } from "./runningVersion";
+import { previewRotation } from "./rotationPreview";
 import { StackConfig } from "./stackConfig";
 import { warnOfUnreachableHosts } from "./unreachableHosts";
 
@@ -81,6 +83,7 @@ export async function clusterFromConfig(
   if (access) await requireReleasedVip(spec, access.hosts, privateKey);
   const memory = { hosts: access?.hosts, record: before && readRecord(before) };
   const announced = (before ?? access) && (await previewPlan(spec, memory, privateKey));
+  const rotationSeen = spec.rotation && access && (await previewRotation(spec, access.hosts, privateKey));
   const warned = access && warnOfUnreachableHosts(spec, access.hosts, privateKey);
   const newHosts = new NewHostsCheck(spec, access?.hosts);
   const cluster = new HaCluster(
@@ -91,7 +94,8 @@ export async function clusterFromConfig(
       cluster: spec,
       privateKey,
       announced,
-      ...(adopted && withKeys(adopted)),
+      rotationSeen,
+      ...(adopted && withKeysStillUsed(spec, adopted, (await valueOf(adopted))?.generations)),
       ...Object.fromEntries(Object.entries(ownCas).filter(([, ca]) => ca !== undefined)),
       secrets: config.secrets(spec),
     },

@@ -1,8 +1,10 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Command } from "commander";
-import { parse } from "yaml";
 import type { ClusterKeys } from "../../components/resources/pki/clusterKeys";
+import { generationsIn } from "../../components/spec/rotation";
+import { certificatesIn } from "../../components/spec/validators/certificates";
+import { encryptionKeysIn } from "../../components/steps/rotationOperations";
 import { messageOf } from "../shared/errors";
 import { Progress } from "../shared/progress";
 import { Remote } from "../../components/host/remote";
@@ -91,26 +93,23 @@ export function requireFirstName(name: string, kubeadmConfig: string): void {
 
 /** Reads the keys from a master's files. @param read returns a file's text, by its path below /etc/kubernetes */
 export async function keysOf(read: (file: string) => Promise<string>): Promise<ClusterKeys> {
-  const ca = async (name: string) => ({
-    certPem: await read(`pki/${name}.crt`),
-    keyPem: await read(`pki/${name}.key`),
-  });
+  const generations = generationsIn(await read("ha/generations").catch(() => ""));
+  const rotated = Object.keys(generations).length > 0;
+  const ca = async (name: string) => {
+    const trusted = await read(`pki/${name}.crt`);
+    // The old CA of an unfinished rotation follows the one that signs.
+    return {
+      certPem: rotated ? `${certificatesIn(trusted)[0]}\n` : trusted,
+      keyPem: await read(`pki/${name}.key`),
+    };
+  };
   return {
     clusterCa: await ca("ca"),
     frontProxyCa: await ca("front-proxy-ca"),
     etcdCa: await ca("etcd/ca"),
     serviceAccountKey: await read("pki/sa.key"),
-    encryptionKeys: encryptionKeysOf(await read("ha/encryption.yaml")),
+    encryptionKeys: encryptionKeysIn(await read("ha/encryption.yaml")),
     clusterId: (await read("ha/cluster-id")).trim(),
+    ...(rotated && { generations }),
   };
-}
-
-/** The keys that encrypt Secrets, from the API server's EncryptionConfiguration, the one for new Secrets first. */
-function encryptionKeysOf(yaml: string): string[] {
-  const { resources } = parse(yaml) as {
-    resources?: { providers?: { secretbox?: { keys?: { secret?: string }[] } }[] }[];
-  };
-  const keys = (resources?.[0]?.providers?.[0]?.secretbox?.keys ?? []).flatMap(({ secret }) => secret ?? []);
-  if (keys.length === 0) throw new Error("ha/encryption.yaml has no key for Secrets");
-  return keys;
 }

@@ -9,7 +9,7 @@ export const CERTIFICATES_PAGE = "docs/operations/certificates.md";
 
 const REPAIR = "ha repair certificates";
 
-/** Remaining days of a CA below which there is a warning. It can't be replaced, so the workloads need time to move to a new cluster. */
+/** Remaining days of a CA below which there is a warning. Its rotation restarts every pod that uses the API, which takes planning. */
 const CA_DAYS = 365;
 
 export const isCa = ({ file }: Certificate): boolean => /\/(front-proxy-|ha-kubernetes-)?ca\.crt$/.test(file);

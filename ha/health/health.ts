@@ -11,6 +11,7 @@ import { judgeKubeconfig } from "./certificates";
 import { askHost } from "./hostFacts";
 import { runOf, wantedOf, withHosts, type Hosts } from "../shared/hosts";
 import { judgeHosts } from "./judgeHosts";
+import { rotationFindings } from "./rotation";
 import { workLeft } from "./workLeft";
 import type { Progress } from "../shared/progress";
 import type { Outputs, StackSelection } from "../shared/stack";
@@ -59,12 +60,13 @@ async function check(hosts: Hosts, progress: Progress, { kubeconfig, builtWith }
   const { cluster: running } = runOf(hosts, "ha health", progress, 0);
   // judgeHosts checks the certificates of all hosts.
   const expected = expectedOf({ ...access.checks, fast: "yes", workloads: "yes", certificates: "no" });
-  const [facts, { findings, observation: seen }] = await progress.stage(
+  const [facts, { findings, observation: seen }, rotation] = await progress.stage(
     `check ${access.hosts.length} hosts and the cluster`,
     () =>
       Promise.all([
         hosts.each((remote) => askHost(remote, access.endpoint.address)),
         inspecting(running, (from) => checkOnce(from, expected)),
+        rotationFindings(hosts),
       ]),
   );
   const [first] = facts;
@@ -75,7 +77,7 @@ async function check(hosts: Hosts, progress: Progress, { kubeconfig, builtWith }
   const drills = seen.nodes ? await lastDrill(running.kube).finally(() => running.kube.close()) : [];
   const ofState = [...judgeKubeconfig(kubeconfig), ...advisoryFindings(builtWith, new Date())];
   return findCauses(
-    [...judgeHosts(access, facts), ...cluster, ...workLeft(wantedOf(hosts), seen), ...drills, ...ofState],
+    [...judgeHosts(access, facts), ...cluster, ...workLeft(wantedOf(hosts), seen), ...rotation, ...drills, ...ofState],
     access.hosts,
   );
 }

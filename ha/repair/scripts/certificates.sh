@@ -5,32 +5,12 @@ set -euo pipefail
 # The steps of `ha repair certificates` that kubeadm does not have. They need no API, and no private key leaves its host.
 # Runs after components/resources/node/scripts/kubelet-certificate.sh.
 
-readonly KUBELET_NEW_KEY=${KUBELET_CLIENT%/*}/kubelet-client-repair.key
-
-# kubelet_request: makes a new key for this node's kubelet, and prints a certificate request for it.
-kubelet_request() {
-  mkdir -p "${KUBELET_NEW_KEY%/*}"
-  (umask 077 && openssl ecparam -genkey -name prime256v1 -noout >"$KUBELET_NEW_KEY")
-  openssl req -new -key "$KUBELET_NEW_KEY" -subj /CN=kubelet
-}
-
 # sign_kubelet NODE DAYS REQUEST: on a control plane node, prints a kubelet's client certificate. Only the key is taken from the request, so a
 # worker can't ask for another identity.
 sign_kubelet() {
   sign ca "$2" -subj "/O=system:nodes/CN=system:node:$1" -extfile <(
     printf 'keyUsage=critical,digitalSignature\nextendedKeyUsage=clientAuth\nbasicConstraints=critical,CA:FALSE\n'
   ) <<<"$3"
-}
-
-# kubelet_install CERTIFICATE: stores the certificate of kubelet_request as the kubelet does, which refuses to rotate anything but a link.
-kubelet_install() {
-  local file
-  file=${KUBELET_CLIENT%current.pem}$(date +%Y-%m-%d-%H-%M-%S).pem
-  (umask 077 && cat - "$KUBELET_NEW_KEY" <<<"$1" >"$file")
-  sync "$file"
-  ln -sfn "$file" "$KUBELET_CLIENT.new"
-  mv -fT "$KUBELET_CLIENT.new" "$KUBELET_CLIENT"
-  rm -f "$KUBELET_NEW_KEY"
 }
 
 # renewal_request FILE: prints a request for a certificate with the same key, names and uses.
