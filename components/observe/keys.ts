@@ -5,7 +5,7 @@ import { seenIn } from "../host/advisedError";
 import { scriptOf } from "../host/oneOff";
 import { shellQuote } from "../host/quote";
 import type { Remote } from "../host/remote";
-import { generationsIn, type Key } from "../spec/rotation";
+import { GENERATIONS_FILE, generationsIn, type Generations, type Key } from "../spec/rotation";
 import { certificatesIn } from "../spec/validators/certificates";
 import { reconnecting } from "./hosts";
 import type { Held, HostKeys, HostStage } from "./keyFacts";
@@ -20,6 +20,15 @@ export async function keysOn(remote: Remote): Promise<HostKeys> {
   } catch (error) {
     return { name, keys: {}, problem: seenIn(error).split("\n").at(-1) };
   }
+}
+
+/** By host, the counters of the keys with which these control plane nodes sign; none of one that does not answer. */
+export async function generationsOn(remotes: readonly Remote[]): Promise<Map<string, Generations>> {
+  const ask = async (remote: Remote): Promise<[string, Generations]> => [
+    remote.host.name,
+    generationsIn(await remote.run(`cat ${GENERATIONS_FILE} 2>/dev/null || true`).catch(() => "")),
+  ];
+  return new Map(await Promise.all(remotes.map(ask)));
 }
 
 /** Ids of the keys under which etcd has Secrets. @param remote a control plane node @param address of a healthy member */

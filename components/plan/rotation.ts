@@ -70,7 +70,9 @@ export class KeyState {
     readonly goal: KeyGoal,
     readonly seen: KeysSeen,
   ) {
-    this.keys = KEYS.filter((key) => goal.generations[key] !== undefined);
+    // After the loss of all control plane nodes, a preview can't tell which key is the config's.
+    const isKnown = (key: Key): boolean => goal.ids !== undefined || this.furthest(key) !== undefined;
+    this.keys = KEYS.filter((key) => goal.generations[key] !== undefined && isKnown(key));
   }
 
   /** The hosts that have a key, control plane nodes first. */

@@ -1,6 +1,6 @@
 /** Why a rotation can't go on, and the plan in words. */
 import { allHosts } from "../spec/hosts/roles";
-import type { Key } from "../spec/rotation";
+import { KEYS, type Generations, type Key } from "../spec/rotation";
 import type { ClusterSpec } from "../spec/types";
 import { takesPart, type KeyGoal, type KeyState, type RotationPlan, type Stage } from "./rotation";
 import type { Refusal } from "./step";
@@ -58,12 +58,26 @@ export function unseen({ goal, seen }: KeyState, stages: readonly Stage[]): Refu
   return texts.map((text) => ({ text, mayPass: true }));
 }
 
+/**
+ * The counters that the config has left out, although a control plane node uses them, as after a killed run whose edit was taken back. The run
+ * would delete their keys from the state.
+ */
+export function forgottenCounters(wanted: Generations, inUse: ReadonlyMap<string, Generations>): Refusal[] {
+  return KEYS.filter((key) => wanted[key] === undefined).flatMap((key) => {
+    const [name, used] = [...inUse].find(([, one]) => (one[key] ?? 0) > 0) ?? [];
+    return name === undefined ? [] : [{ text: lowered(key, 0, name, used?.[key] ?? 0) }];
+  });
+}
+
+function lowered(key: Key, generation: number, host: string, reached: number): string {
+  return `rotation.${key} is ${generation}, but ${host} has begun to use generation ${reached}, and a key that was replaced never returns. Write ${reached}; if another copy of the stack's state has raised it, get that state`;
+}
+
 function refusalOf(state: KeyState, key: Key): string | undefined {
   const [generation = 0, furthest, id] = [state.goal.generations[key], state.furthest(key), state.id(key)];
   if (!furthest) return undefined;
   const { host, generation: reached, trusted } = furthest;
-  if (generation < reached)
-    return `rotation.${key} is ${generation}, but ${host.name} has begun to use generation ${reached}, and a key that was replaced never returns. Write ${reached}; if another copy of the stack's state has raised it, get that state`;
+  if (generation < reached) return lowered(key, generation, host.name, reached);
   if (key === "admin") return undefined;
   if (generation === reached)
     return trusted.includes(id) && (trusted[0] === id || furthest.stage === "sign")

@@ -11,6 +11,7 @@ import { withKeysStillUsed } from "../resources/pki/clusterKeys";
 import { RELEASE } from "../release";
 import { versionsInUse, versionWarnings } from "../spec/advisories";
 import type { ChosenVersions } from "../spec/availableVersions";
+import { CA_NAMES } from "../spec/ownCas";
 import { parseCluster, type ParseOptions } from "../spec/parse";
 import { ConfigError } from "../spec/problems";
 import { asAdopted, builtWith, readRecord, type BuiltWith } from "../spec/record/builtWith";
@@ -76,6 +77,7 @@ export async function clusterFromConfig(
   const options = { ...remembered, runningVersion: await runningVersion(input, remembered, access) };
   const first = before ? {} : await versionsOfSite(input, parsed(input, options), config, charts);
   const spec = pending.announced(parsed(input, { ...options, firstVersions: first }));
+  for (const name of CA_NAMES) if (spec.rotation?.raised.includes(name)) config.ownCa(name, true);
   validate?.(spec);
   logWarnings([...spec.warnings, ...versionWarnings(versionsInUse(readRecord(builtWith(spec))), new Date())]);
   const adopted = config.adoptedKeys(readRecord(before ?? {}).adopted);

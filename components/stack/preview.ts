@@ -7,6 +7,7 @@ import { retry } from "../host/retry";
 import { readCalico, readImages } from "../observe/addOns";
 import { backendsDown } from "../observe/backends";
 import { Hosts } from "../observe/hosts";
+import { generationsOn } from "../observe/keys";
 import type { Observation } from "../observe/observation";
 import { RunningCluster } from "../observe/runningCluster";
 import { announcementOf, type Announcement } from "../plan/announcement";
@@ -14,6 +15,7 @@ import { calicoObstacles, dropsAdminPolicies } from "../plan/calico";
 import { forecast, type Forecast } from "../plan/forecast";
 import { editOf, recordedHosts, wantedAfter } from "../plan/fromConfig";
 import { refusalText, type Plan } from "../plan/plan";
+import { forgottenCounters } from "../plan/rotationRefusals";
 import type { Refusal } from "../plan/step";
 import { storedHosts } from "../resources/change/storedHosts";
 import { allHosts } from "../spec/hosts/roles";
@@ -80,7 +82,12 @@ export async function previewPlan(
         : [`Not checked: ${notChecked.join("; ")}`, `Reason: ${read.problem ?? "no host was asked"}`];
     if (lines.length > 0) await pulumi.log.info([...lines, ...unread].join("\n"));
     if (cluster && previews && read.nodes) await warnOfBackendsDown(cluster);
-    const refusals = [...refusalsOf(plan), ...calico];
+    const inUse = await generationsOn(cluster && (read.nodes || !previews) ? cluster.hosts.masters : []);
+    const refusals = [
+      ...refusalsOf(plan),
+      ...calico,
+      ...forgottenCounters(spec.rotation?.generations ?? {}, inUse),
+    ];
     if (refusals.length > 0) throw new pulumi.RunError(refusalText(refusals));
     return announcementOf(look);
   } finally {

@@ -57,7 +57,7 @@ export class StackConfig {
     };
   }
 
-  /** The operator's own CA, if the config has one. @param isNew whether the cluster is yet to be built, and so gets its CAs for good */
+  /** The operator's own CA, if the config has one. @param isNew whether the cluster gets this CA now, by its first build or a rotation */
   ownCa(name: string, isNew: boolean): (ExistingCa & { certPem: string }) | undefined {
     const keyPem = this.config.getSecret(`${name}Key`);
     if (isNew && keyPem === undefined && this.config.get(`${name}Cert`) !== undefined)

@@ -67,7 +67,7 @@ async function keysOfMaster(stack: StackSelection): Promise<ClusterKeys> {
     const remote = new Remote(host, sshKey);
     try {
       requireFirstName(cluster.name, await remote.run(`cat ${FOLDER}/ha/init.yaml || true`));
-      return await keysOf(async (file) => `${await remote.run(`cat ${FOLDER}/${file}`)}\n`);
+      return await keysOf(async (file) => `${await remote.run(`LC_ALL=C cat ${FOLDER}/${file}`)}\n`);
     } catch (error) {
       if (error instanceof OtherNameError) throw error;
       reasons.push(messageOf(error));
@@ -93,7 +93,7 @@ export function requireFirstName(name: string, kubeadmConfig: string): void {
 
 /** Reads the keys from a master's files. @param read returns a file's text, by its path below /etc/kubernetes */
 export async function keysOf(read: (file: string) => Promise<string>): Promise<ClusterKeys> {
-  const generations = generationsIn(await read("ha/generations").catch(() => ""));
+  const generations = generationsIn(await read("ha/generations").catch(unlessMissing));
   const rotated = Object.keys(generations).length > 0;
   const ca = async (name: string) => {
     const trusted = await read(`pki/${name}.crt`);
@@ -112,4 +112,10 @@ export async function keysOf(read: (file: string) => Promise<string>): Promise<C
     clusterId: (await read("ha/cluster-id")).trim(),
     ...(rotated && { generations }),
   };
+}
+
+/** A cluster that has never replaced a key lacks the file. After any other error the keys would count as the first ones. */
+function unlessMissing(error: unknown): string {
+  if (/no such file/i.test(messageOf(error))) return "";
+  throw error;
 }

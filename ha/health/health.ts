@@ -77,7 +77,14 @@ async function check(hosts: Hosts, progress: Progress, { kubeconfig, builtWith }
   const drills = seen.nodes ? await lastDrill(running.kube).finally(() => running.kube.close()) : [];
   const ofState = [...judgeKubeconfig(kubeconfig), ...advisoryFindings(builtWith, new Date())];
   return findCauses(
-    [...judgeHosts(access, facts), ...cluster, ...workLeft(wantedOf(hosts), seen), ...rotation, ...drills, ...ofState],
+    [
+      ...judgeHosts(access, facts),
+      ...cluster,
+      ...workLeft(wantedOf(hosts), seen),
+      ...rotation,
+      ...drills,
+      ...ofState,
+    ],
     access.hosts,
   );
 }

@@ -5,7 +5,7 @@ import { generationsOf } from "../rotation";
 import { addOnsIn } from "../services";
 import type { ClusterSpec } from "../types";
 import { fromFlat, toFlat } from "./flatRecord";
-import { FORMAT, recordSchema, type ClusterRecord } from "./record";
+import { FORMAT, recordSchema, ROTATED_FORMAT, type ClusterRecord } from "./record";
 
 /**
  * The record of a running cluster as a stack stores it, in its output `builtWith`; the next run compares the config with it. Key `format`
@@ -34,7 +34,12 @@ export function builtWith(cluster: Omit<ClusterSpec, "warnings">, before: BuiltW
   };
   // Parsed, so that the keys have the same order in every run.
   const text = JSON.stringify(recordSchema.parse(record));
-  return { ...before, ...toFlat(record), format: String(FORMAT), record: text };
+  return {
+    ...before,
+    ...toFlat(record),
+    format: String(record.rotation ? ROTATED_FORMAT : FORMAT),
+    record: text,
+  };
 }
 
 /** Marks a record as that of a stack whose config has the keys of its cluster, by `ha adopt`. */
@@ -45,7 +50,7 @@ export function asAdopted(stored: BuiltWith = {}): BuiltWith {
 /** Reads a stored record of any format up to this release's. @throws a ConfigError if it is newer, or damaged */
 export function readRecord(stored: BuiltWith): ClusterRecord {
   const format = Number(stored["format"] ?? 0);
-  if (format > FORMAT)
+  if (format > (stored["record"]?.includes('"rotation":') === true ? ROTATED_FORMAT : FORMAT))
     throw unreadable(
       "was written by a later release of ha-kubernetes than this one",
       "install the release that ran the last pulumi up, or a later one; pulumi stack output release names it",

@@ -8,6 +8,9 @@ import type { DeepReadonly } from "../schemaHelpers";
  */
 export const FORMAT = 5;
 
+/** The format of a record with counters of `rotation`. An earlier release must refuse it, as it would give old credentials their rights back. */
+export const ROTATED_FORMAT = 6;
+
 /** Keys under which settings are stored, in stacks and on nodes. They never change; the labels for people are in `changes.ts`. */
 export const SETTING_KEYS = [
   "name",

@@ -78,6 +78,19 @@ describe("the files of a control plane node in a rotation, as kubeadm makes them
     return stdout;
   };
 
+  it("take the stack's files only with the node's own counters", async () => {
+    const verdict = async (noted: string, sent: string): Promise<string> => {
+      const note = noted === "" ? 'rm -f "$GENERATIONS"' : `echo ${noted} | put_file "$GENERATIONS" 0600`;
+      const files = `secrets=$(printf '%s\\n' "=== /other" x ${sent && `"=== $GENERATIONS" ${sent}`})`;
+      const check = "if (same_generations) 4>/dev/null; then echo same >&3; else echo other >&3; fi";
+      return (await run(`${note}; ${files}; ${check}`)).trim();
+    };
+    assert.equal(await verdict("", ""), "same");
+    assert.equal(await verdict("admin=1", "admin=1"), "same");
+    assert.equal(await verdict("", "admin=1"), "other");
+    assert.equal(await verdict("admin=1", ""), "other");
+  });
+
   it("pass through trust, sign and drop, and clients of the old CA verify the API server until the drop", async () => {
     const cas = { clusterCa: newCa("a"), frontProxyCa: newCa("b"), etcdCa: newCa("c") };
     const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });

@@ -20,6 +20,17 @@ describe("keysOf", () => {
       clusterId: "text of ha/cluster-id",
     });
   });
+
+  it("takes only a missing note for a cluster that has never replaced a key", async () => {
+    const failing = (reason: string) =>
+      keysOf((file) =>
+        file === "ha/generations"
+          ? Promise.reject(new Error(reason))
+          : Promise.resolve(encryptionConfig(["a2V5"])),
+      );
+    assert.equal((await failing("cat: No such file or directory")).generations, undefined);
+    await assert.rejects(failing("connection lost"), /connection lost/);
+  });
 });
 
 describe("the name of an adopted cluster", () => {

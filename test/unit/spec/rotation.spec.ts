@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
+import { forgottenCounters } from "../../../components/plan/rotationRefusals";
 import { requireUsable } from "../../../components/resources/pki/newKeys";
 import { noteOfNode } from "../../../components/spec/changes";
 import type { OwnCas } from "../../../components/spec/ownCas";
 import { parseCluster } from "../../../components/spec/parse";
-import { builtWith } from "../../../components/spec/record/builtWith";
+import { builtWith, readRecord } from "../../../components/spec/record/builtWith";
 import { testCa } from "../loadbalancer/certificates";
 import { goodConfig, problemsOf, type RawConfig } from "./configs";
 
@@ -30,6 +31,20 @@ describe("the counters of a running cluster", () => {
   it("may neither fall nor leave the config", () => {
     assert.match(problems({ rotation: { admin: 1 } }), /^rotation\.admin: 1 was 2/);
     assert.match(problems({}), /^rotation\.admin: 0 was 2/);
+  });
+
+  it("may not leave the config if only a killed run has used them", () => {
+    const inUse = new Map([
+      ["m1", {}],
+      ["m2", { encryptionKey: 1 }],
+    ]);
+    assert.match(forgottenCounters({ admin: 2 }, inUse)[0]!.text, /encryptionKey is 0, but m2 .* Write 1/);
+    assert.deepEqual(forgottenCounters({ encryptionKey: 1 }, inUse), []);
+  });
+
+  it("give the record a format that earlier releases refuse", () => {
+    assert.equal(readRecord(record()).format, 6);
+    assert.equal(builtWith(parseCluster(stacked({})))["format"], "5");
   });
 
   it("don't rise with an upgrade, nor on a cluster of an earlier format", () => {

@@ -12,6 +12,8 @@ readonly CROSS_SIGNED=/etc/kubernetes/pki/ca-cross-signed.pem
 readonly SIGNER=/etc/kubernetes/pki/ca-signer.pem
 
 control_plane_rotate() {
+  # First, as its failure must leave the node running, and the counter free to go back.
+  if rotates clusterCa sign; then cross_sign; fi
   [ "${param[stage]}" != sign ] || note_generations
   if rotates admin; then
     admin_rotate
@@ -22,7 +24,6 @@ control_plane_rotate() {
   # First, as the API server would pick up each file at once, also a certificate without its chain.
   step "end" static_pods_end
   if rotates encryptionKey; then put_file "$ENCRYPTION" 0600 <"$SENT/encryption.yaml"; fi
-  if rotates clusterCa sign; then cross_sign; fi
   rotate_pair serviceAccountKey sa.pub sa.key
   rotate_pair clusterCa ca.crt ca.key apiserver apiserver-kubelet-client admin.conf controller-manager.conf scheduler.conf
   rotate_pair frontProxyCa front-proxy-ca.crt front-proxy-ca.key front-proxy-client
@@ -88,9 +89,15 @@ serve_both_cas() {
   kubelet_trusts
 }
 
-# same_generations: ends with an error if the stack, whose files are in $secrets, is behind this node. It would give old credentials their rights back.
+# same_generations: ends with an error if the stack, whose files are in $secrets, has other counters than this node. Lower ones would give old
+# credentials their rights back, and higher ones would skip the stages.
 same_generations() {
   local line
+  while read -r line; do
+    grep -qsxF "$line" "$GENERATIONS" || die "the stack's config has rotation.${line/=/: }, but this node has not taken part in that rotation" \
+      "the counter was raised before any pulumi up of this stack had ended, or this host was away during the rotation" \
+      "write the earlier counter, pulumi up, and raise it then; reinstall a host that was away"
+  done < <(awk -v start="=== $GENERATIONS" '/^=== / { on = $0 == start; next } on && NF' <<<"$secrets")
   [ -e "$GENERATIONS" ] || return 0
   while read -r line; do
     [[ $secrets$'\n' == *$'\n'"$line"$'\n'* ]] || die "this node has rotation.${line/=/: }, and the stack's config has not" \
