@@ -36,7 +36,7 @@ export const rotationSchema = z
     serviceAccountKey: counter("the key that signs service account tokens"),
     clusterCa: counter("the CA of the API servers and kubelets"),
     frontProxyCa: counter("the CA of the aggregation layer"),
-    etcdCa: counter("the CA of etcd"),
+    etcdCa: counter("the CA of stacked etcd"),
     ignoreNamespaces: z
       .array(text(checkLabel))
       .optional()

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import type * as pulumi from "@pulumi/pulumi";
 import { LIBRARY, RemoteHost, RoleScript, shellFile } from "../../host";
+import { DIRECT_SCRIPT } from "../../host/directScript";
 import { hasEngine } from "../../host/hasEngine";
 import { hooksOf } from "../../host/hooks";
 import { Hosts } from "../../observe/hosts";
@@ -32,7 +33,7 @@ export function checkPhase(
   const { phase, parameters, privateKey } = check;
   const host = oldestMaster(check.cluster);
   if (!host) throw new Error("a cluster without control plane nodes can't be checked");
-  const shell = [LIBRARY, join(__dirname, "scripts/phases.sh")].map(shellFile);
+  const shell = [LIBRARY, DIRECT_SCRIPT, join(__dirname, "scripts/phases.sh")].map(shellFile);
   const role = phase === "check" ? "checks" : phase;
   const script = new RoleScript(
     `${name}-script`,

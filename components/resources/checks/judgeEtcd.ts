@@ -44,8 +44,9 @@ export function judgeEtcd({ etcd, masters, etcdFiles }: Expected, seen: Inspecti
     return [...findings, fail("etcd-leader", named, "etcdctl endpoint status --cluster -w table")];
   findings.push(ok("etcd-leader", listed(leaders)));
   // A member that has left the config may still be in the list, and count for the quorum.
-  const { members, problem } = seen.observation;
-  if (!members && problem !== undefined)
+  const { members, nodes, problem } = seen.observation;
+  // Without the nodes, the problem may be the API's, which has its own finding.
+  if (!members && nodes && problem !== undefined)
     findings.push(fail("etcd-members", `the members can't be listed: ${problem}`, "ha etcd status"));
   const learns = members?.some(({ learner }) => learner) === true;
   if (members && (members.length !== etcd.length || learns)) {

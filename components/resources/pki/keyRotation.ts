@@ -35,6 +35,16 @@ interface KeyRotationArgs {
   readonly later: Promise<{ readonly groups: readonly StagedGroup[]; readonly after: pulumi.Resource[] }>;
 }
 
+/** What both hooks need. */
+interface Rotation extends KeyRotationArgs {
+  readonly name: string;
+  readonly keys: ReturnType<typeof newKeysOf>;
+  /** A command line that does nothing, and changes with the keys. */
+  readonly create: pulumi.Output<string>;
+}
+
+type Part = "change" | "finish";
+
 /**
  * Brings a running cluster to the keys of the config, in two hooks. The first one puts them into use before any host gets the config, so the
  * hosts' own resources, the load balancers and the provider need to know only the new keys. The second one drops the old keys.
@@ -47,56 +57,58 @@ export class KeyRotation extends pulumi.ComponentResource {
 
   constructor(name: string, args: KeyRotationArgs, opts?: pulumi.ComponentResourceOptions) {
     super("ha-kubernetes:index:KeyRotation", name, {}, opts);
-    const { cluster, pki, privateKey, seen, later } = args;
-    const host = oldestMaster(cluster);
-    if (!host) throw new Error("a cluster without control plane nodes can't rotate keys");
-    const keys = newKeysOf(cluster, pki);
-    const work = workId(name, seen?.workLeft === true, this);
+    const keys = newKeysOf(args.cluster, args.pki);
+    const work = workId(name, args.seen?.workLeft === true, this);
     const create = pulumi.unsecret(
       pulumi
         .all([keys, work])
         .apply(([made, id]) => `true ${Object.values(made().ids).join(" ")} work=${id}`),
     );
-    const lock = cluster.living ? LockOfUp.of(args) : undefined;
-    const steps = async (part: "change" | "finish"): Promise<void> => {
-      const made = (await valueOf(keys))?.();
-      if (!made) throw new Error("the new keys were left out of this run. Next: pulumi up without --target");
-      const scripts = Object.fromEntries(
-        (await later).groups.map(({ role, script }) => [role, script?.text]),
-      );
-      const goal = { ...keyGoalOf(cluster, seen?.changing ?? []), ids: made.ids };
-      const operations = new KeyOperations(await hostsOf(args), { scripts }, made);
-      await lock
-        ?.during((held) =>
-          withRun(this, { ...args, lock: held }, (run) =>
-            rotate({ ...run, cluster: operations }, goal, part),
-          ),
-        )
-        .finally(() => operations.close());
-    };
-    const command = (
-      part: "change" | "finish",
-      dependsOn: pulumi.ResourceOptions["dependsOn"],
-    ): remote.Command => {
-      const made = new remote.Command(
-        `${name}-${part}`,
-        {
-          connection: connectionTo(host, privateKey),
-          create,
-          logging: remote.Logging.None,
-          addPreviousOutputInEnv: false,
-        },
-        { parent: this, dependsOn, ...(lock && { hooks: hooksOf(() => steps(part)) }) },
-      );
-      noteCommandLine(made, create);
-      lock?.covers(made);
-      return made;
-    };
-    this.changed = command("change", afterPrerequisites());
-    this.finished = command(
-      "finish",
-      later.then<pulumi.Input<pulumi.Resource>[]>(({ after }) => [this.changed, ...after]),
-    );
+    const rotation = { ...args, name, keys, create };
+    this.changed = this.command(rotation, "change", afterPrerequisites());
+    this.finished = this.command(rotation, "finish", this.beforeFinish(args.later));
     this.registerOutputs();
+  }
+
+  private command(
+    rotation: Rotation,
+    part: Part,
+    dependsOn: pulumi.ResourceOptions["dependsOn"],
+  ): remote.Command {
+    const { name, cluster, privateKey, create } = rotation;
+    const host = oldestMaster(cluster);
+    if (!host) throw new Error("a cluster without control plane nodes can't rotate keys");
+    const lock = cluster.living ? LockOfUp.of(rotation) : undefined;
+    const made = new remote.Command(
+      `${name}-${part}`,
+      {
+        connection: connectionTo(host, privateKey),
+        create,
+        logging: remote.Logging.None,
+        addPreviousOutputInEnv: false,
+      },
+      { parent: this, dependsOn, ...(lock && { hooks: hooksOf(() => this.steps(rotation, lock, part)) }) },
+    );
+    noteCommandLine(made, create);
+    lock?.covers(made);
+    return made;
+  }
+
+  private async beforeFinish(later: KeyRotationArgs["later"]): Promise<pulumi.Input<pulumi.Resource>[]> {
+    return [this.changed, ...(await later).after];
+  }
+
+  private async steps(args: Rotation, lock: LockOfUp, part: Part): Promise<void> {
+    const made = (await valueOf(args.keys))?.();
+    if (!made) throw new Error("the new keys were left out of this run. Next: pulumi up without --target");
+    const { groups } = await args.later;
+    const scripts = Object.fromEntries(groups.map(({ role, script }) => [role, script?.text]));
+    const goal = { ...keyGoalOf(args.cluster, args.seen?.changing ?? []), ids: made.ids };
+    const cluster = new KeyOperations(await hostsOf(args), { scripts }, made);
+    await lock
+      .during((held) =>
+        withRun(this, { ...args, lock: held }, (run) => rotate({ ...run, cluster }, goal, part)),
+      )
+      .finally(() => cluster.close());
   }
 }
