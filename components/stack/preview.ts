@@ -150,8 +150,8 @@ export async function runningImages(
 
 class Unsettled extends Error {}
 
-/** @param connectSeconds by default only 4 in a preview, which in CI often can't reach any host */
-async function reach(
+/** The clients of a running cluster. @param connectSeconds by default only 4 in a preview, which in CI often can't reach any host */
+export async function reach(
   { topology, endpoint, timeoutFactor }: ClusterSpec,
   hosts: readonly HostSpec[],
   privateKey: pulumi.Input<string> | undefined,

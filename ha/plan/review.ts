@@ -2,6 +2,7 @@
 import { dropsAdminPolicies } from "../../components/plan/calico";
 import { forecast } from "../../components/plan/forecast";
 import { editOf, wantedAfter } from "../../components/plan/fromConfig";
+import { forecastRotation, keyGoalAfter } from "../../components/plan/rotationForecast";
 import { versionsInUse, versionWarnings } from "../../components/spec/advisories";
 import { allHosts } from "../../components/spec/hosts/roles";
 import type { OwnCas } from "../../components/spec/ownCas";
@@ -131,6 +132,7 @@ function earlier(written: Written | Error): Side | string {
 function change(base: Side, { spec, written }: Side): Omit<Review, "stack"> {
   const edit = editOf(spec, readRecord(builtWith(base.spec)));
   const { plan, lines, notChecked, refusals } = forecast(wantedAfter(spec, allHosts(base.spec)), edit);
+  const rotation = forecastRotation(keyGoalAfter(spec, allHosts(base.spec)));
   const changed = differences(base.written.cluster, written.cluster);
   const keys = changedKeys(base.written.values, written.values).filter(
     (key) =>
@@ -144,7 +146,12 @@ function change(base: Side, { spec, written }: Side): Omit<Review, "stack"> {
   const [had, has] = [hostsIn(base.written.cluster), hostsIn(written.cluster)];
   const added = [...has.keys()].filter((name) => !had.has(name));
   const removed = [...had.keys()].filter((name) => !has.has(name));
-  const restarts = plan.restarts.filter((step) => step.do === "restart");
+  const restarts = [
+    ...plan.restarts.filter((step) => step.do === "restart"),
+    ...rotation.stages.flatMap((stage) =>
+      "steps" in stage ? stage.steps.filter(({ programs }) => programs?.length) : [],
+    ),
+  ];
   const counted = (names: readonly string[], word: string): string[] =>
     names.length > 0 ? [`${plural(new Set(names).size, "host")} ${word}`] : [];
   const summary = [
@@ -170,16 +177,17 @@ function change(base: Side, { spec, written }: Side): Omit<Review, "stack"> {
   );
   return {
     summary: summary.join(", "),
-    refusals: refusals.map(({ text }) => text),
+    refusals: [...refusals, ...rotation.refusals].map(({ text }) => text),
     settings: [
       // In full, as the plan names only the first few.
       ...(added.length > 0 ? [`hosts added: ${added.join(", ")}`] : []),
       ...(removed.length > 0 ? [`hosts removed: ${removed.join(", ")}`] : []),
       ...settings,
     ],
-    plan: lines,
+    plan: [...rotation.lines, ...lines],
     notChecked: [
       ...notChecked,
+      ...(rotation.stages.length > 0 ? ["pods and tokens that still need an old key"] : []),
       ...(calico ? [`AdminNetworkPolicies, which Calico ${spec.versions.calico} does not enforce`] : []),
       ...(added.length > 0 ? ["whether the new hosts are fit: ha check"] : []),
       ...assumed.map(

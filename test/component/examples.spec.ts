@@ -16,6 +16,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
 import { parseCluster } from "../../components/spec/parse";
 import { secretNames } from "../../components/spec/secretNames";
+import { withShared } from "../../components/stack/sharedSettings";
 import { RULES } from "../../policies/rules";
 import { CANARY, record, type Run } from "./support/engine";
 import { broken } from "./support/policies";
@@ -101,9 +102,15 @@ describe("the policy pack, for the examples", () => {
     );
   });
 
-  for (const file of readdirSync(join(EXAMPLES, "stacks")))
+  // The programs in Python and YAML have no config of their own, and build the same component.
+  const stacks = readdirSync(join(EXAMPLES, "stacks")).map((file) => `stacks/${file}`);
+  for (const file of [...stacks, "environments/Pulumi.dev.yaml", "environments/Pulumi.prod.yaml"])
     it(`finds none in the stack ${file}`, async () => {
-      const cluster = parseCluster(configIn(join(EXAMPLES, "stacks", file))["ha-kubernetes:cluster"]);
+      const shared = file.startsWith("environments")
+        ? (configIn(join(EXAMPLES, "environments/Pulumi.yaml"))["ha-kubernetes:shared"] as { value: object })
+        : undefined;
+      const own = configIn(join(EXAMPLES, file))["ha-kubernetes:cluster"];
+      const cluster = parseCluster(withShared(own, shared?.value));
       const secrets = Object.fromEntries([...secretNames(cluster).keys()].map((name) => [name, CANARY]));
       assertPassesPolicies(await build(cluster, { secrets }));
     });

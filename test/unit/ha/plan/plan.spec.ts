@@ -52,6 +52,15 @@ describe("ha plan", () => {
     );
   });
 
+  it("shows the stages of a rotation, and refuses one together with a new host", async () => {
+    edit(PROD, "profile: small", "profile: small\n    rotation: { clusterCa: 1 }");
+    match((await plan()).text, /6 hosts with restarts[^]*1\. trust the new cluster CA.*on cp-1, cp-2, cp-3/);
+    addWorkers(4, 4);
+    const { code, text } = await plan();
+    equal(code, 2);
+    match(text, /worker-4 can't join or leave/);
+  });
+
   it("refuses another pod CIDR", async () => {
     edit("Pulumi.yaml", "cni: kube-router", "cni: kube-router\n        podCidr: 10.200.0.0/16");
     const { code, text } = await plan();
