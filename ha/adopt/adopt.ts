@@ -1,3 +1,4 @@
+import { X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Command } from "commander";
@@ -95,14 +96,10 @@ export function requireFirstName(name: string, kubeadmConfig: string): void {
 export async function keysOf(read: (file: string) => Promise<string>): Promise<ClusterKeys> {
   const generations = generationsIn(await read("ha/generations").catch(unlessMissing));
   const rotated = Object.keys(generations).length > 0;
-  const ca = async (name: string) => {
-    const trusted = await read(`pki/${name}.crt`);
-    // The old CA of an unfinished rotation follows the one that signs.
-    return {
-      certPem: rotated ? `${certificatesIn(trusted)[0]}\n` : trusted,
-      keyPem: await read(`pki/${name}.key`),
-    };
-  };
+  const ca = async (name: string): Promise<ClusterKeys["clusterCa"]> => ({
+    certPem: signerIn(await read(`pki/${name}.crt`)),
+    keyPem: await read(`pki/${name}.key`),
+  });
   return {
     clusterCa: await ca("ca"),
     frontProxyCa: await ca("front-proxy-ca"),
@@ -112,6 +109,15 @@ export async function keysOf(read: (file: string) => Promise<string>): Promise<C
     clusterId: (await read("ha/cluster-id")).trim(),
     ...(rotated && { generations }),
   };
+}
+
+/** The CA that signs, with its issuers. In an unfinished rotation the file also has the other CA, after that one. */
+function signerIn(trusted: string): string {
+  const all = certificatesIn(trusted);
+  const chain = all.filter(
+    (pem, i) => i === 0 || new X509Certificate(all[i - 1] ?? "").verify(new X509Certificate(pem).publicKey),
+  );
+  return chain.length === all.length ? trusted : `${chain.join("\n")}\n`;
 }
 
 /** A cluster that has never replaced a key lacks the file. After any other error the keys would count as the first ones. */

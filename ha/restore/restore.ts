@@ -97,7 +97,7 @@ async function run(
       process.exitCode = 1;
       if (options.dryRun) return;
       stopped = true;
-      await locked((held) => complete(held, reachable, interrupted, clusterCa));
+      await locked((held) => complete(held, reachable, interrupted));
       return say(
         "this run only completed the earlier restore. Next, to restore a snapshot nevertheless: run ha restore again",
       );
@@ -120,7 +120,7 @@ async function run(
     await locked(async (held) => {
       stopped = true;
       await replace(hosts, reachable, { token, name: source.name }, progress);
-      await start(hosts, reachable, clusterCa, progress);
+      await start(hosts, reachable, progress);
       await finish(held, reachable);
     });
   } catch (error) {

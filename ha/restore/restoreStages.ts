@@ -57,13 +57,15 @@ export async function replace(
 export async function start(
   hosts: Hosts,
   { members, masters }: ReachableHosts,
-  clusterCa: string,
   progress: Reporter,
 ): Promise<void> {
   await progress.stage("etcd started, every member healthy", () =>
     hosts.each((member) => runPhase(member, "restore_start"), members),
   );
-  if (masters.length === 0) return;
+  const [first] = masters;
+  if (!first) return;
+  // Not the stack's: its output has the old CA if `up` has failed in a rotation.
+  const clusterCa = await first.run("cat /etc/kubernetes/pki/ca.crt");
   await Promise.all([
     progress.stage("API ready at its endpoint", () => waitForApi(hosts.access.endpoint, clusterCa)),
     progress.stage("API servers, controllers and schedulers started", () =>
@@ -115,10 +117,9 @@ export async function complete(
   run: HaRun,
   { members, masters, leftOut }: ReachableHosts,
   { hosts: names }: Interrupted,
-  clusterCa: string,
 ): Promise<void> {
   const tookPart = (remote: Remote) => !members.includes(remote) || names.includes(remote.host.name);
   const restored = { members: members.filter(tookPart), masters: masters.filter(tookPart), leftOut };
-  await start(run.cluster.hosts, restored, clusterCa, run.progress);
+  await start(run.cluster.hosts, restored, run.progress);
   await finish(run, restored);
 }

@@ -3,6 +3,7 @@ import { encryptionConfig } from "../../../components/resources/controlplane/api
 import { keysOf, requireFirstName } from "../../../ha/adopt/adopt";
 import { initConfig } from "../../../components/resources/controlplane/kubeadm";
 import { parseCluster } from "../../../components/spec/parse";
+import { testCa } from "../loadbalancer/certificates";
 import { goodConfig } from "../spec/configs";
 
 describe("keysOf", () => {
@@ -19,6 +20,16 @@ describe("keysOf", () => {
       encryptionKeys: keysOfSecrets,
       clusterId: "text of ha/cluster-id",
     });
+  });
+
+  it("takes only the CA that signs from a node that already trusts the next one", async () => {
+    const [signs, next] = [testCa(), testCa()];
+    const files: Record<string, string> = {
+      "pki/ca.crt": signs.certPem + next.certPem,
+      "ha/encryption.yaml": encryptionConfig(["a2V5"]),
+    };
+    const { clusterCa } = await keysOf((file) => Promise.resolve(files[file] ?? ""));
+    assert.equal(clusterCa.certPem.trim(), signs.certPem.trim().replaceAll("\r", ""));
   });
 
   it("takes only a missing note for a cluster that has never replaced a key", async () => {
