@@ -50,7 +50,7 @@ export function asAdopted(stored: BuiltWith = {}): BuiltWith {
 /** Reads a stored record of any format up to this release's. @throws a ConfigError if it is newer, or damaged */
 export function readRecord(stored: BuiltWith): ClusterRecord {
   const format = Number(stored["format"] ?? 0);
-  if (format > (stored["record"]?.includes('"rotation":') === true ? ROTATED_FORMAT : FORMAT))
+  if (format > ROTATED_FORMAT)
     throw unreadable(
       "was written by a later release of ha-kubernetes than this one",
       "install the release that ran the last pulumi up, or a later one; pulumi stack output release names it",

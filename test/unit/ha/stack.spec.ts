@@ -2,7 +2,7 @@ import { rejects } from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { FORMAT } from "../../../components/spec/record/record";
+import { ROTATED_FORMAT } from "../../../components/spec/record/record";
 import { readConfig, readOutputs, writeSecret } from "../../../ha/shared/stack";
 
 describe("errors of the stack's outputs and config", () => {
@@ -19,7 +19,7 @@ describe("errors of the stack's outputs and config", () => {
   });
 
   it("refuse the stack of a later release", async () => {
-    const outputs = JSON.stringify({ builtWith: { format: String(FORMAT + 1) } });
+    const outputs = JSON.stringify({ builtWith: { format: String(ROTATED_FORMAT + 1) } });
     writeFileSync(join(folder, "pulumi"), `#!/bin/sh\necho '${outputs}'\n`, { mode: 0o755 });
     await rejects(readOutputs({}), /written by a later release/);
   });

@@ -7,7 +7,7 @@ import {
   type BuiltWith,
 } from "../../../components/spec";
 import { SETTINGS } from "../../../components/spec/changes";
-import { FORMAT, SETTING_KEYS } from "../../../components/spec/record/record";
+import { FORMAT, ROTATED_FORMAT, SETTING_KEYS } from "../../../components/spec/record/record";
 import { goodConfig, problemsOf, without } from "./configs";
 
 const BUNDLE = { source: "bundle", baseUrl: "https://files.example.com", manifestSha256: "5".repeat(64) };
@@ -34,7 +34,9 @@ describe("the record of a cluster", () => {
   });
 
   it("is refused in a newer format", () => {
-    const [problem = ""] = problemsOf(goodConfig(), { builtWith: { ...stored, format: String(FORMAT + 1) } });
+    const [problem = ""] = problemsOf(goodConfig(), {
+      builtWith: { ...stored, format: String(ROTATED_FORMAT + 1) },
+    });
     match(problem, /written by a later release/);
   });
 
