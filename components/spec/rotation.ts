@@ -36,7 +36,7 @@ export const rotationSchema = z
     serviceAccountKey: counter("the key that signs service account tokens"),
     clusterCa: counter("the CA of the API servers and kubelets"),
     frontProxyCa: counter("the CA of the aggregation layer"),
-    etcdCa: counter("the CA of stacked etcd"),
+    etcdCa: counter("the CA of etcd"),
     ignoreNamespaces: z
       .array(text(checkLabel))
       .optional()
@@ -118,8 +118,6 @@ export function rotationProblems(record: ClusterRecord, cluster: Omit<ClusterSpe
         cure: `write ${before} again`,
       };
     if (now === before) return undefined;
-    if (key === "etcdCa" && cluster.topology === "external")
-      return { message: "can't be raised with external etcd", cure: `write ${before} again` };
     const later = `write ${before} again and run pulumi up; then raise it`;
     if ((record.format ?? 0) < FIRST_FORMAT)
       return { message: "can't be raised by the first pulumi up of this release", cure: later };

@@ -66,6 +66,9 @@ export function newKeysOf(cluster: ClusterSpec, pki: Pki): pulumi.Output<() => N
   });
 }
 
+/** The ids of serverAuth and clientAuth. A CA passes its own limits on to all that it signs. */
+const TLS_USES = ["1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2"];
+
 /** @throws unless the hosts could sign with this CA */
 export function requireUsable(
   name: string,
@@ -80,10 +83,16 @@ export function requireUsable(
       return false;
     }
   };
+  // Node's types don't tell that it is absent without such an extension.
+  const uses = (certificate.keyUsage as string[] | undefined) ?? TLS_USES;
   const problems: [boolean, string][] = [
     [certificatesIn(certPem).length > 1, "has more than one certificate"],
     [!certificate.ca, "is not the certificate of a CA"],
     [new Date(certificate.validTo) < now, `has expired on ${certificate.validTo}`],
+    [
+      !TLS_USES.every((use) => uses.includes(use)),
+      "has an extended key usage that lacks serverAuth or clientAuth",
+    ],
     [!fits(), `does not match the key in ${name}Key`],
   ];
   const [, problem] = problems.find(([found]) => found) ?? [];

@@ -11,9 +11,9 @@ export const CAS = ["clusterCa", "frontProxyCa", "etcdCa"] as const;
 export type Ca = (typeof CAS)[number];
 
 /** Creates CAs of the operator's own with openssl and writes them into the stack's config; returns their keys. */
-export async function configureOwnCas(engine: Engine): Promise<Record<Ca, string>> {
+export async function configureOwnCas(engine: Engine, cas: readonly Ca[] = CAS): Promise<Record<Ca, string>> {
   const keys: Partial<Record<Ca, string>> = {};
-  for (const ca of CAS) {
+  for (const ca of cas) {
     await run("openssl", [
       ...["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "3650"],
       ...["-subj", `/O=Operator/CN=own ${ca}`, "-addext", "keyUsage=critical,keyCertSign,cRLSign"],

@@ -11,10 +11,23 @@ export interface Pem {
 
 const NEW_KEY = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"];
 
-/** A throw-away CA. */
-export function testCa(): Pem {
+/** A throw-away CA. @param options of `openssl req` */
+export function testCa(...options: string[]): Pem {
   return inFolder((openssl, read) => {
-    openssl("req", "-x509", ...NEW_KEY, "-keyout", "k", "-out", "c", "-subj", "/CN=test CA", "-days", "1");
+    openssl(
+      "req",
+      "-x509",
+      ...NEW_KEY,
+      "-keyout",
+      "k",
+      "-out",
+      "c",
+      "-subj",
+      "/CN=test CA",
+      "-days",
+      "1",
+      ...options,
+    );
     return { certPem: read("c"), keyPem: read("k") };
   });
 }

@@ -53,14 +53,6 @@ describe("the counters of a running cluster", () => {
     assert.match(problems({ rotation: { admin: 3 } }, { ...record(), format: "4" }), /first pulumi up/);
   });
 
-  it("don't replace the CA of external etcd", () => {
-    const stored = builtWith(parseCluster(goodConfig()));
-    assert.match(
-      problemsOf(goodConfig({ rotation: { etcdCa: 1 } }), { builtWith: stored }).join(),
-      /external etcd/,
-    );
-  });
-
   it("let an own CA change, and don't rise without another one", () => {
     const [one, other] = [testCa(), testCa()].map((etcdCa) => ({ ...NONE, etcdCa }));
     const raised = { rotation: { admin: 2, etcdCa: 1 } };
@@ -81,5 +73,11 @@ describe("an own CA for a rotation", () => {
       () => requireUsable("etcdCa", { ...ca, certPem: ca.certPem + other.certPem }),
       /more than one/,
     );
+  });
+
+  it("is refused if it may not sign for both servers and clients", () => {
+    const limitedTo = (uses: string) => testCa("-addext", `extendedKeyUsage=${uses}`);
+    requireUsable("etcdCa", limitedTo("serverAuth,clientAuth"));
+    assert.throws(() => requireUsable("etcdCa", limitedTo("clientAuth")), /lacks serverAuth/);
   });
 });

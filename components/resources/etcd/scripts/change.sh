@@ -54,6 +54,9 @@ rotate_host() {
   rotate_trust etcdCa "$ETCD_PKI/ca.crt"
   if rotates etcdCa sign; then
     take_sent "$ETCD_PKI" {server,peer,admin}.{key,crt}
+    # Open connections would hide a useless certificate until all members have one.
+    step "health" retry 30 0.3 etcd_healthy || die "etcd does not work with the certificates of the new CA: $(why_not etcd)" \
+      "the CA has name constraints that exclude this host" "on the host: journalctl -u etcd -n 50"
   else
     step "restart" etcd_restart || die "$failure" "another fault of this host" "on the host: journalctl -u etcd -n 50; then pulumi up again"
   fi

@@ -13,7 +13,7 @@ import { assertHosts } from "../../support/hostAssertions";
 import { addHost } from "../../support/hostLines";
 import { afterSaying, disturbedUp } from "../../support/killedUp";
 import { apply, kubectl, waitFor } from "../../support/kubectl";
-import { assertUpChangesNothing, lab, runOn, saveKubeconfig, up } from "../../support/lab";
+import { assertUpChangesNothing, lab, progress, runOn, saveKubeconfig, up } from "../../support/lab";
 import { preview, refusedPreview } from "../../support/preview";
 import { upWithRelease } from "../../support/releases";
 import { assertEtcdRefusesOldCa, certificate, keepOldCredentials, OLD } from "../../support/rotation";
@@ -103,8 +103,12 @@ describe("the keys of a compact cluster with a worker that 0.5.0 has built", fun
     const before = await processesOn(...MASTERS, "w1");
     assert.deepEqual(await answersTo(certificate(`${OLD}/first`)), ["200", "200", "200"]);
     await setCounters({ admin: 1 });
-    await upAndSave();
-    assert.deepEqual(await answersTo(certificate(`${OLD}/first`)), ["403", "403", "403"]);
+    const began = Date.now();
+    const lockedOut = eventually(60, async () => {
+      assert.deepEqual(await answersTo(certificate(`${OLD}/first`)), ["403", "403", "403"]);
+      progress.say(`the old kubeconfig is refused ${(Date.now() - began) / 1000} s after the start of up`);
+    });
+    await Promise.all([upAndSave(), lockedOut]);
     await assert.rejects(runOn("m1", `kubectl --kubeconfig ${OLD}/admin.conf get nodes`), /Forbidden/);
     const joiner = [
       "auth",
@@ -116,7 +120,7 @@ describe("the keys of a compact cluster with a worker that 0.5.0 has built", fun
       "--as",
       "ha-kubernetes:joiner",
     ];
-    await assert.rejects(kubectl(...joiner));
+    await assert.rejects(kubectl(...joiner), /s:\nno\b/);
     await assertPasswordIsKept();
     assert.deepEqual(await processesOn(...MASTERS, "w1"), before);
     await keepKubeconfig(`${OLD}/second`);
@@ -167,6 +171,7 @@ describe("the keys of a compact cluster with a worker that 0.5.0 has built", fun
     }
     await eventually(90, async () => assert.doesNotMatch(await kubectl("top", "nodes"), /unknown/));
     assert.equal(await rotationFinding(), "");
+    assert.equal((await ha("backup", "now")).code, 0);
     await assertNothingBroken();
   });
 
