@@ -23,7 +23,9 @@ export function hostRefusals(change: HostChange): Refusal[] {
     ...firm(unknownHosts(membership.unknown)),
     ...firm(halfRemovedHosts(membership.halfRemoved)),
     ...firm(order),
-    ...passing(order === undefined ? votes && votesRefusal(votes) : undefined),
+    ...passing(
+      order === undefined ? votes && (neededLostMember(change, votes) ?? votesRefusal(votes)) : undefined,
+    ),
     ...passing(lastBalancerLeaves(change)),
     ...firm(volumesRefusal(fates)),
     ...firm(unannouncedClaims(change)),
@@ -50,6 +52,16 @@ export function votesOf({ wanted, seen, membership }: HostChange): MemberPlan | 
   // Its member is down until then, and no obstacle to the changes that follow its join.
   const first = namesIn(awaitedMembers({ wanted, seen }).slice(0, 1));
   return planMembers(voters, { ...change, joining: [...new Set([...first, ...change.joining])] });
+}
+
+/** Switching such a host off, as its entry suggests, would end the quorum. */
+function neededLostMember({ membership }: HostChange, { refused }: MemberPlan): string | undefined {
+  const name = refused?.name;
+  if (!membership.lostMembers.some((member) => member.healthy && nameOf(member) === name)) return undefined;
+  return (
+    `etcd would lose its quorum without ${name}, whose member works although it is marked as lost. ` +
+    `Safe order: leave that host on, put the entry of ${name} back as it was and run pulumi up; then remove it`
+  );
 }
 
 /** The hosts that have yet to get a working member, in the order in which they join. */

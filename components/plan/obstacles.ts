@@ -72,7 +72,7 @@ function skewedJoins(
       const kubelet = kubeletOf(ahead);
       const text =
         `${name} would join with an API server of ${published}, but ${ahead.name} has kubelet ${kubelet} already. ` +
-        `Safe path: finish the upgrade to ${kubelet}: with that version, ${later}`;
+        `Safe path: finish the upgrade to ${kubelet}: with that version and no later edit of the settings, ${later}`;
       return [{ text }];
     }
     const isReinstalled = wanted.known.some((host) => host.name === name);
@@ -170,10 +170,14 @@ function kubeletsAhead(wanted: Wanted, { surveys = [], notes }: Observation): st
     surveys.every(({ versions }) => versions.api === undefined) &&
     surveys.some((survey) => kubeletStep(wanted, survey) > 0) &&
     minorsBetween(published, kubernetes) > 0;
+  const masters = namesIn(wanted.hosts.filter(({ role }) => role === "master"));
+  // If all of them have to join again, a rerun would find none to upgrade either.
+  const next =
+    masters.length > 0 && masters.every((name) => wanted.unbuilt.includes(name))
+      ? `write ${published} again and run pulumi up, then upgrade`
+      : "pulumi up again";
   return isEarly
-    ? [
-        `the control plane still runs ${published}, so no kubelet may have ${kubernetes} yet. Next: pulumi up again`,
-      ]
+    ? [`the control plane still runs ${published}, so no kubelet may have ${kubernetes} yet. Next: ${next}`]
     : [];
 }
 

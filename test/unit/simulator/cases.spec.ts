@@ -110,7 +110,7 @@ describe("faults that the simulator has found", () => {
       { is: "take back" },
       { is: "remove", pick: "w1" },
     ];
-    assert.deepEqual(await refusalsOf(STACKED, ...events), ["leaving worker is ahead"]);
+    assert.deepEqual(await refusalsOf(STACKED, ...events), ["host is still needed"]);
   });
 
   it("goes on with restarts that no edit has caused, after a killed run has hidden their trace", async () => {
@@ -198,5 +198,55 @@ describe("faults that the simulator has found", () => {
       pick: 3,
     });
     assert.ok(refusals.includes("wiped by another state"));
+  });
+
+  it("lets the operator find the colleague's state after two runs with older ones", async () => {
+    const colleague: Event = { is: "colleague", pick: 3 };
+    const later: Event[] = [{ is: "up --exclude" }, { is: "older state and config" }, { is: "upgrade" }];
+    await simulate(EXTERNAL, [colleague, colleague, ...later]);
+  });
+
+  it("names the way out if etcd needs the vote of a host that is marked as lost", async () => {
+    const refusals = await refusalsOf(
+      { ...STACKED, layout: "compact" },
+      { is: "is reinstalled" },
+      { is: "up --target" },
+      { is: "mark lost", pick: "m2" },
+      { is: "restore" },
+      { is: "replace" },
+    );
+    assert.ok(refusals.includes("host is still needed"));
+  });
+
+  it("names the way out of an upgrade for which every control plane node has to join again", async () => {
+    const refusals = await refusalsOf(
+      { ...EXTERNAL, workers: 1 },
+      { is: "is reinstalled", pick: "m2" },
+      { is: "up --exclude" },
+      { is: "upgrade" },
+      { is: "is reinstalled", pick: "m1" },
+    );
+    assert.ok(refusals.includes("downgrade"));
+  });
+
+  it("names the way out if an unfinished upgrade has one control plane node left, and a later edit", async () => {
+    const refusals = await refusalsOf(
+      { ...EXTERNAL, workers: 3 },
+      { is: "upgrade" },
+      { is: "up", during: { is: "host dies", after: 6, pick: "w2" } },
+      { is: "maxPods" },
+      { is: "dies for good", pick: "m1" },
+      { is: "restore" },
+    );
+    assert.ok(refusals.includes("control plane behind a kubelet"));
+  });
+
+  it("lets a host join with this config's version after a colleague's run has staged another", async () => {
+    await simulate({ ...STACKED, layout: "compact" }, [
+      { is: "is reinstalled" },
+      { is: "dies for good", pick: 11 },
+      { is: "up and advice" },
+      { is: "colleague", pick: 9 },
+    ]);
   });
 });

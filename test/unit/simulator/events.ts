@@ -163,7 +163,8 @@ export async function runUp(site: Site, interruption?: Interruption, selection?:
   site.forked ||= site.newest !== undefined;
   const process = new Process(world, "pulumi up", interruption);
   const error = await process.start(() => up(process, stack, selection));
-  if (process.changes > 0 && site.newest) Object.assign(site, { overtaken: site.newest, newest: undefined });
+  if (process.changes > 0 && site.newest)
+    Object.assign(site, { overtaken: [site.newest, ...site.overtaken], newest: undefined });
   for (const kind of refusalsIn(error ?? "")) world.count(`refusal: ${kind}`);
   return error;
 }

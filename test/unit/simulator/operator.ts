@@ -12,18 +12,14 @@ const ADVICE: readonly Advice[] = [
   ["unknown hosts", /the cluster has (.*), which neither this config.*add the entries/, takeOver],
   ["removal has begun", /(\w+) is in the config, but its removal has begun.*delete its entry/, finishRemoval],
   ["removed node", /not in the cluster: (\w+).*without its entry/, finishRemoval],
-  [
-    "control plane behind a kubelet",
-    /finish the upgrade to (\S+):/,
-    (site, [version = ""]) => site.setVersion(version),
-  ],
+  ["control plane behind a kubelet", /finish the upgrade to (\S+):.*no later edit/, finishUpgrade],
   [
     "reinstalled host joins later",
     /write .lost: true. into the entry of (\w+) and run/,
     (site, [name = ""]) => site.giveUp(name),
   ],
   ["new host joins later", /first run pulumi up without the entry of (\w+)/, withoutHosts],
-  ["leaving worker is ahead", /put the entry of (\w+) back/, (site, [name = ""]) => site.putBack(name)],
+  ["host is still needed", /put the entry of (\w+) back/, (site, [name = ""]) => site.putBack(name)],
   ["votes", /Safe order: first start /, health],
   ["data would be lost", /If the data may go: (?:.|\n)*/, deleteClaims],
   ["claims not listed", /were not listed when this run began.*Next: pulumi up/, () => undefined],
@@ -178,6 +174,15 @@ function oldVersions(site: Site, [names = ""]: string[]) {
   for (const name of names.split(", ").filter((one) => site.entries.has(one)))
     if (!site.entry(name)) site.putBack(name);
     else if (!namesIn(hosts).includes(name)) site.drop(name);
+}
+
+function finishUpgrade(site: Site, [version = ""]: string[]) {
+  const upgraded = active(site.stack.config)
+    .map((host) => site.world.at(host).parts)
+    .find((parts) => parts["control-plane"]?.kubernetes === version);
+  if (upgraded?.node)
+    site.set({ maxPods: upgraded.node.maxPods, apiFlag: upgraded["control-plane"]!.apiFlag });
+  site.setVersion(version);
 }
 
 function writeAgain(site: Site, [version = ""]: string[]) {

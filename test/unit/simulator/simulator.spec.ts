@@ -42,7 +42,7 @@ const BARRED_AGAIN: [Shape, Event[]] = [
 const RARE = [
   "new host joins later",
   "control plane behind a kubelet",
-  "leaving worker is ahead",
+  "host is still needed",
   "wiped by another state",
   "control plane of another state",
   "hosts leave during an upgrade",

@@ -26,7 +26,8 @@ export class Site {
   readonly entries = new Map<string, Entry>();
   /** The copy of the stack that has run `up` last, if it is not the operator's. */
   newest: Stack | undefined;
-  overtaken: Stack | undefined;
+  /** Copies that were the newest until an `up` ran with an older one; the last first. */
+  overtaken: Stack[] = [];
   /** Whether an `up` has run with a state that lacked another one's changes. */
   forked = false;
 
@@ -66,8 +67,12 @@ export class Site {
 
   /** Takes the copy that was the newest before the operator ran `up` with an older one. */
   getOtherState() {
-    this.stack = this.newest ?? this.overtaken ?? this.stack;
-    this.newest = this.overtaken = undefined;
+    const copies = [this.newest, ...this.overtaken].filter((copy) => copy !== undefined);
+    const knowsControlPlane = ({ state }: Stack) =>
+      state.outputs.hosts.some(({ name, role }) => role === "master" && this.world.node(name));
+    this.stack = copies.find(knowsControlPlane) ?? copies[0] ?? this.stack;
+    this.newest = undefined;
+    this.overtaken = [];
   }
 
   entry(name: string) {

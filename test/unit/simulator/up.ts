@@ -269,6 +269,8 @@ async function apply(process: Process, { config, state }: Stack, host: Entry, ho
     throw new Error(
       `this host was wiped. Next: write 'lost: true' into the entry of ${host.name} and run pulumi up`,
     );
+  // node_restage
+  if (isNode(host) && !world.at(host).built) world.at(host).staged = config.settings;
   await (host.role === "etcd" ? applyEtcd : applyNode)(process, host);
   state.hosts[host.name] = { ...stored, applied: stored.staged };
 }

@@ -33,6 +33,7 @@ phase_apply() {
   fetch_manifest
   # First, as the cluster's keys may have changed since this master was removed.
   node_rejoin
+  node_restage
   rm -f "$NEXT_ENCRYPTION"
   if node_is_built; then
     same_generations

@@ -28,14 +28,27 @@ node_stage() {
     for program in "${NODE_PROGRAMS[@]}"; do step "$program" fetch_artifact "$program"; done
   else
     step "defaults" node_defaults
-    node_runtime
-    node_sum | put_file "$STATE_DIR/applied/node" 0600
+    node_install
   fi
   step "registries" node_registries
   node_fetch_images
   # After a boot kube-router has no routes to other nodes yet. It writes this file again when it has them, and pods start then.
   [ "$(built_with network.cni)" = none ] ||
     echo 'r! /etc/cni/net.d/10-kuberouter.conflist' | put_file /etc/tmpfiles.d/ha-kubernetes.conf 0644
+}
+
+# node_install: installs the config's programs on a host that is no node.
+node_install() {
+  node_runtime
+  node_sum | put_file "$STATE_DIR/applied/node" 0600
+}
+
+# node_restage: before a join, takes back the version that a run with another copy of the state has staged since this state's `stage`.
+node_restage() {
+  ! node_is_built && [ "$(kubelet_version)" != "$KUBERNETES_VERSION" ] || return 0
+  fetch_manifest
+  node_install
+  node_fetch_images
 }
 
 # node_has_room: ends with an error if another version of Kubernetes, about 1 GiB of binaries and images, might fill a disk of this node.
@@ -114,8 +127,7 @@ node_rejoin() {
   # A removal that was killed may have left the node in service.
   node=$(node_kubectl --request-timeout 10s get node "${param[host]}" --ignore-not-found -o name) || return 0
   [ -z "$node" ] || return 0
-  node_runtime
-  node_sum | put_file "$STATE_DIR/applied/node" 0600
+  node_install
   # `kubeadm reset` leaves the old node's pod network.
   rm -f /etc/cni/net.d/*
   mv -f "$STATE_DIR/built" "$STATE_DIR/kubeadm-started"

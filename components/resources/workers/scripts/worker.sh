@@ -18,6 +18,7 @@ phase_apply() {
   receive_secrets
   worker_kubeconfig "{\"client-certificate\": \"$RUN/joiner.crt\", \"client-key\": \"$RUN/joiner.key\"}" | put_file "$RUN/joiner.conf" 0600
   node_rejoin
+  node_restage
   node_taints
   step "firewall" host_firewall
   if ! node_is_built; then
