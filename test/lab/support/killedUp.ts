@@ -32,7 +32,7 @@ export async function afterStep({ child, events }: StartedUp, step: string, seco
 /** Waits until the rolling change has said this or the `up` has ended, and then some seconds more. */
 export async function afterSaying({ child, events }: StartedUp, said: RegExp, seconds = 0): Promise<void> {
   while (child.exitCode === null && !said.test(await readFile(events, "utf8").catch(() => "")))
-    await sleep(200);
+    await sleep(20);
   await sleep(seconds * 1000);
 }
 

@@ -134,7 +134,8 @@ async function killUpAs(story: readonly string[]): Promise<void> {
   assert.match(change, /^cordon /, "the lab can't kill a run there");
   const killed = await disturbedUp(
     (started) => afterSaying(started, new RegExp(`✓ ${change}`)),
-    ({ child }) => child.kill("SIGKILL"),
+    // The whole session: a program that outlives its engine takes the cordon back, and the model's run cleans nothing up.
+    ({ child }) => run("pkill", ["-KILL", "--session", String(child.pid)]),
   );
   assert(killed, `up ended before "${change}"`);
 }
