@@ -27,6 +27,8 @@ export interface Recording {
 export interface ClientMarks {
   /** The longest time without an answer. */
   readonly gap: number;
+  /** The same for the watch, if it may take longer. */
+  readonly watch?: number | undefined;
   /** For how long requests to the Service may fail; absent: none may. */
   readonly service?: number | undefined;
 }
@@ -87,7 +89,8 @@ export function timelineOf(recording: Recording): Timeline {
 }
 
 /** The checks of what the clients have noticed. */
-export function clientChecks(recording: Recording, { gap, service }: ClientMarks): Check[] {
+export function clientChecks(recording: Recording, marks: ClientMarks): Check[] {
+  const { gap, service } = marks;
   const [writes, watch, requests] = timelineOf(recording).probes;
   const failures = requests?.failures.map(({ at }) => at) ?? [];
   return [
@@ -95,7 +98,7 @@ export function clientChecks(recording: Recording, { gap, service }: ClientMarks
     // Those of two gaps: the VIP moves back when the fault has ended.
     check("failed writes", writes?.failures.length, Math.ceil(2 * gap * recording.rate), ""),
     check("acknowledged writes that were lost", recording.lost, 0, ""),
-    check("longest gap of the watch", watch?.longestGap, gap, "s"),
+    check("longest gap of the watch", watch?.longestGap, marks.watch ?? gap, "s"),
     check("events that the watch missed or got twice", wrongEvents(recording.samples).length, 0, ""),
     ...(service === undefined
       ? [

@@ -15,10 +15,12 @@ export function marksOf(settings: ClusterRecord["settings"], tolerance: number) 
   return {
     /** After which a request to the Service has failed. */
     request: TIMEOUT * tolerance,
-    // Three missed adverts take 0.9 s, and a client's TCP tries again after 0.2, 0.6, 1.4 and 3 s.
+    // Three missed adverts take 0.4 s, and a client's TCP tries again after 0.2, 0.6, 1.4 and 3 s.
     vip: 4 * tolerance,
     // HAProxy's four checks take 5 s, and only then are the connections to the dead server closed.
     controlPlane: 10 * tolerance,
+    // An API server sends its calls to all members of external etcd in turn, and gives a silent one up after 30 s + 10 s of keepalive.
+    silentMember: 50 * tolerance,
     // The election timeout of 1 s is doubled at random, and a vote may be split.
     election: 5 * tolerance,
     // A lease lasts 15 s, and its candidates try every 2 s, with jitter.

@@ -12,6 +12,7 @@ const MANAGED_BY = "app.kubernetes.io/managed-by";
 export const DRILL = "ha-kubernetes-drill";
 
 const NAMESPACES = "/api/v1/namespaces";
+const VOLUMES = "/api/v1/persistentvolumes";
 
 /** A pod of a drill. The message of its init container names the pod that first wrote to the volume. */
 export type DrillPod = PodObject & {
@@ -51,16 +52,10 @@ export async function createObjects(
   let pods: DrillPod[] = [];
   const ready = async (): Promise<boolean> => {
     pods = await kube.list<DrillPod>(`${core}/pods`);
+    if (fault.pod === "volume") await dontRetainVolumes(kube);
     return pods.filter((pod) => conditionOf(pod, "Ready") === "True").length >= apps.length;
   };
-  const started = await until(seconds, ready);
-  // A class that retains its volumes would keep this one for ever.
-  const claim = await kube.get<{ spec: { volumeName?: string } }>(`${core}/persistentvolumeclaims/volume`);
-  if (claim?.spec.volumeName)
-    await kube.patch(`/api/v1/persistentvolumes/${claim.spec.volumeName}`, {
-      spec: { persistentVolumeReclaimPolicy: "Delete" },
-    });
-  if (!started)
+  if (!(await until(seconds, ready)))
     throw new AdvisedError({
       seen: `the drill's pods do not start: ${pods.map(whyItWaits).filter(Boolean).join("; ") || "none was created"}`,
       next: "ha health",
@@ -86,9 +81,24 @@ export async function deleteObjects(kube: Kube, seconds: number): Promise<boolea
     (await kube.list<ApiObject>(NAMESPACES, { labelSelector: `${MANAGED_BY}=${DRILL}` })).filter(
       ({ metadata }) => metadata.name.startsWith(`${DRILL}-`),
     );
+  await dontRetainVolumes(kube);
   for (const { metadata } of await left())
     if (!metadata.deletionTimestamp) await kube.delete(`${NAMESPACES}/${metadata.name}`);
   return until(seconds, async () => (await left()).length === 0, 1000);
+}
+
+/** A class that retains its volumes would keep those of drills for ever. The name of the claim's namespace outlasts its labels. */
+async function dontRetainVolumes(kube: Kube): Promise<void> {
+  type Volume = ApiObject & {
+    spec: { claimRef?: { namespace: string; name: string }; persistentVolumeReclaimPolicy: string };
+  };
+  const ofDrill = new RegExp(`^${DRILL}-[0-9a-f]{6}/volume$`);
+  for (const { metadata, spec } of await kube.list<Volume>(VOLUMES))
+    if (
+      ofDrill.test(`${spec.claimRef?.namespace}/${spec.claimRef?.name}`) &&
+      spec.persistentVolumeReclaimPolicy !== "Delete"
+    )
+      await kube.patch(`${VOLUMES}/${metadata.name}`, { spec: { persistentVolumeReclaimPolicy: "Delete" } });
 }
 
 function deployment(app: "spared" | "hit", { hosts, pod }: Fault): object {

@@ -5,6 +5,7 @@ import { AdvisedError, seenIn } from "../../components/host/advisedError";
 import { Remote, RemoteError } from "../../components/host/remote";
 import { retry, until } from "../../components/host/retry";
 import { routeThrough } from "../../components/observe/apiConnection";
+import { readWorkloads } from "../../components/observe/apiObjects";
 import type { ApiObject } from "../../components/observe/objects";
 import { servicesOf } from "../../components/plan/gate";
 import { hasRole } from "../../components/spec/hosts/roles";
@@ -117,7 +118,7 @@ class Outage {
       await sleep(MARGIN * 1000);
       const to = now();
       await endWrites();
-      await until(this.marks.controlPlane, () => Promise.resolve(wrongEvents(samples).length === 0));
+      await until(this.marks.silentMember, () => Promise.resolve(wrongEvents(samples).length === 0));
       sessions.require();
       const { changes } = states;
       const recording = { from, cut, healed, to, changes, rate, samples, requests, lost: await this.lost() };
@@ -165,7 +166,7 @@ class Outage {
     const { run, seen, fault, sessions } = this.setting;
     const { hosts, kube } = run.cluster;
     // Again, as the preparation has taken its time.
-    await requireSpare(run, fault, seen);
+    await requireSpare(run, fault, { ...seen, workloads: await readWorkloads(kube) });
     await run.lock?.renew();
     // It may lead through a host that is cut off.
     kube.close();
@@ -253,15 +254,18 @@ class Outage {
   private judge(recording: Recording, recovery: number | undefined, fault: Fault): Omit<Result, "drill"> {
     const { marks } = this;
     const { cut, healed, changes } = recording;
-    const hitsApi =
+    const hits = (wanted: HostSpec["role"]): boolean =>
       fault.packets === "all" &&
-      this.setting.seen.hosts.some(
-        ({ name, role }) => fault.hosts.includes(name) && /master|etcd/.test(role),
+      this.setting.seen.hosts.some(({ name, role }) => fault.hosts.includes(name) && role === wanted);
+    if (hits("etcd"))
+      this.notes.push(
+        "API servers keep calling a silent member of external etcd for up to 40 s; those calls time out.",
       );
     const checks = [
       ...this.expected.map((one) => check(one.what, metAfter(one, changes, cut, healed), one.seconds, "s")),
       ...clientChecks(recording, {
-        gap: hitsApi ? marks.controlPlane : marks.vip,
+        gap: hits("master") || hits("etcd") ? marks.controlPlane : marks.vip,
+        watch: hits("etcd") ? marks.silentMember : undefined,
         service: fault.pod === "service" ? marks.notReady : undefined,
       }),
       ...(fault.pod === "volume"

@@ -98,8 +98,11 @@ leader() {
 
 # requests URL PAUSE TIMEOUT: prints the status and the seconds of each request. Each has a new connection, and none waits for another.
 requests() {
+  local count=$RANDOM port
   while sleep "$2" && kill -0 $$; do
-    curl -s -o /dev/null --max-time "$3" -w '%{http_code} %{time_total}\n' "$1" &
+    # The kernel may choose the port of a failed request again, whose conntrack entry leads to the dead pod for two more minutes.
+    port=$((61000 + count++ % 4000))
+    curl -s -o /dev/null --max-time "$3" --local-port "$port-$((port + 20))" -w '%{http_code} %{time_total}\n' "$1" &
   done
 }
 

@@ -4,6 +4,8 @@ set -euo pipefail
 # The drill "restore". It needs drill.sh. Everything that it writes is in $WORK.
 
 readonly WORK=/var/lib/ha-kubernetes/drill
+# Makes the next boot delete it, if the host loses power meanwhile.
+readonly AT_BOOT=/etc/tmpfiles.d/ha-kubernetes-drill.conf
 # backup-local.sh has the same path.
 readonly SNAPSHOTS=/var/lib/ha-kubernetes/etcd-backups
 readonly PKI=/etc/kubernetes/pki
@@ -17,7 +19,8 @@ workspace() {
     echo "the restore needs $2 MiB in ${WORK%/*}, which has $room to spare. Next: docs/operations/recovery/full-disk.md" >&2
     exit 70
   fi
-  trap 'rm -rf "$WORK"' EXIT
+  trap 'rm -rf "$WORK" "$AT_BOOT"' EXIT
+  printf 'R! %s\n' "$WORK" "$AT_BOOT" >"$AT_BOOT"
   mkdir -m 0700 "$WORK"
   held "$1"
 }

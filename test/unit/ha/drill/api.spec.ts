@@ -25,6 +25,29 @@ describe("a drill on a real API server", () => {
     );
   });
 
+  it("lets the retained volume of a killed drill go, and no other", async () => {
+    const { kube } = server;
+    const namespaces = { killed: "ha-kubernetes-drill-0a1b2c", users: "ha-kubernetes-drill-of-a-user" };
+    for (const [name, namespace] of Object.entries(namespaces))
+      await kube.create("/api/v1/persistentvolumes", {
+        metadata: { name },
+        spec: {
+          ...{ capacity: { storage: "1Mi" }, accessModes: ["ReadWriteOnce"], hostPath: { path: "/none" } },
+          claimRef: { namespace, name: "volume" },
+          persistentVolumeReclaimPolicy: "Retain",
+        },
+      });
+    await deleteObjects(kube, 0);
+    const all = await kube.list<ApiObject & { spec: Record<string, unknown> }>("/api/v1/persistentvolumes");
+    assert.deepEqual(
+      all.map(({ metadata, spec }) => [metadata.name, spec["persistentVolumeReclaimPolicy"]]),
+      [
+        ["killed", "Delete"],
+        ["users", "Retain"],
+      ],
+    );
+  });
+
   it("writes on after broken and refused connections, and its watch has each acknowledged write once", async () => {
     const sockets: Socket[] = [];
     const client = new ProbeClient({
