@@ -163,10 +163,12 @@ export const SETTINGS: readonly Setting[] = [
     "controlPlane.maxRequestsInflight",
     (c) => `${c.controlPlane.maxRequestsInflight} / ${c.controlPlane.maxMutatingRequestsInflight}`,
   ]),
-  setting("profile (node NotReady after)", "by up", "The controller-managers restart one at a time", [
-    "controlPlane.nodeMonitorGraceSeconds",
-    (c) => `${c.controlPlane.nodeMonitorGraceSeconds} s`,
-  ]),
+  setting(
+    "controlPlane.fastFailover",
+    "by up",
+    "etcd, the controller-managers and the kubelets restart, one host after another. With stacked etcd the API servers do too",
+    ["controlPlane.nodeMonitorGraceSeconds", (c) => `${c.controlPlane.nodeMonitorGraceSeconds} s`],
+  ),
   setting(
     "profile (pods leave a dead node after)",
     "by up",

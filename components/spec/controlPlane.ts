@@ -15,6 +15,15 @@ const REQUESTS = { maxRequestsInflight: 400, maxMutatingRequestsInflight: 200 };
  */
 const NODE_GRACE = { nodeMonitorGraceSeconds: 50 };
 
+/** What `fastFailover` sets. A kubelet renews its lease after a quarter of its time, and so tries three times before its node is NotReady. */
+export const FAST_FAILOVER = {
+  etcd: { heartbeatMs: 50, electionMs: 500 },
+  nodes: { nodeMonitorGraceSeconds: 15 },
+  controllerManager: { "node-monitor-period": "2s" },
+  // The frequency is also the timeout of a renewal.
+  kubelet: { nodeLeaseDurationSeconds: 16, nodeStatusUpdateFrequency: "4s" },
+};
+
 /** Defaults of each profile; `podEvictionSeconds`: how long a pod tolerates a NotReady or unreachable node. */
 export const CONTROL_PLANE = {
   // Few workers carry everything, so the pods of a dead worker are replaced after about two minutes; upstream's 300 s is for large clusters.
@@ -39,6 +48,15 @@ export const controlPlaneSchema = z
       .array(text(checkSan))
       .default([])
       .meta(about("More names and addresses for the API servers' certificates; a name may begin with `*.`.")),
+    fastFailover: z
+      .boolean()
+      .optional()
+      .meta(
+        about(
+          "[Notice a dead node or etcd leader sooner](operations/failover.md#faster-failover); it needs steady disks and networks.",
+          "false",
+        ),
+      ),
     oidc: oidcSchema,
     auditRules: auditRulesSchema,
     apiServerArgs: flagsOf("kube-apiserver"),
@@ -53,7 +71,7 @@ export type ControlPlaneSpec = DeepReadonly<ReturnType<typeof controlPlaneSpec>>
 
 /** The section with every default. */
 export function controlPlaneSpec(config: z.output<typeof controlPlaneSchema>, profile: ProfileName) {
-  return { ...CONTROL_PLANE[profile], ...config };
+  return { ...CONTROL_PLANE[profile], ...(config.fastFailover === true && FAST_FAILOVER.nodes), ...config };
 }
 
 /** Kubelet's own default (kubelet config v1beta1 defaults.go), the number Kubernetes is tested with (kubernetes.io, cluster-large). */

@@ -29,7 +29,7 @@ export const loadBalancerSchema = z
       .min(0.01)
       .max(40.95)
       .multipleOf(0.01)
-      .default(0.25)
+      .default(0.1)
       .meta(
         about(
           "Seconds between VRRP adverts, 0.01-40.95 (RFC 9568 counts centiseconds); the VIP moves when a little more than three adverts are missing.",

@@ -5,7 +5,7 @@ import { asTyped } from "./asTyped";
 import type { ChosenVersions } from "./availableVersions";
 import { backupRule, backupSpec } from "./backup";
 import { changesSince } from "./changes";
-import { controlPlaneSpec, NODE_SETTINGS } from "./controlPlane";
+import { controlPlaneSpec, FAST_FAILOVER, NODE_SETTINGS } from "./controlPlane";
 import { endpointRule } from "./endpoint";
 import { etcdSpec } from "./etcd";
 import { etcdBackupRules } from "./etcdBackup";
@@ -191,7 +191,10 @@ function complete(
     endpoint,
     loadBalancer,
     network: networkSpec(config.network, profile),
-    etcd: etcdSpec(config.etcd, name),
+    etcd: {
+      ...etcdSpec(config.etcd, name),
+      ...(config.controlPlane.fastFailover === true && FAST_FAILOVER.etcd),
+    },
     controlPlane: controlPlaneSpec(config.controlPlane, profile),
     node: NODE_SETTINGS[profile],
     kubelet: kubeletSpec(config.kubelet, record),

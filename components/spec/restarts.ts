@@ -34,7 +34,8 @@ const OF_SETTINGS: Partial<Record<SettingKey, readonly Program[]>> = {
   "controlPlane.apiServerArgs": API,
   "controlPlane.oidc": API,
   "controlPlane.auditRules": API,
-  "controlPlane.nodeMonitorGraceSeconds": ["kube-controller-manager"],
+  // Only `fastFailover` changes it.
+  "controlPlane.nodeMonitorGraceSeconds": ["etcd", "kube-controller-manager", "kubelet"],
   "controlPlane.controllerManagerArgs": ["kube-controller-manager"],
   "controlPlane.schedulerArgs": ["kube-scheduler"],
   "network.proxyMode": ["kube-proxy"],
@@ -72,10 +73,14 @@ export function restartsSince(record: ClusterRecord, cluster: ClusterSpec): Rest
   // An API server reads the CAs of its OIDC issuer only when it starts.
   if (keys.includes("trustedCas") && cluster.controlPlane.oidc) programs.add("kube-apiserver");
   return {
-    changes: [...steps.map(({ name, from, to }) => `${name} ${from} to ${to}`), ...keys],
+    changes: [...steps.map(({ name, from, to }) => `${name} ${from} to ${to}`), ...keys.map(nameInConfig)],
     programs: [...programs],
     roomChanges: keys.some((key) => roomIn(key, before[key]) !== roomIn(key, now[key])),
   };
+}
+
+function nameInConfig(key: SettingKey): string {
+  return key === "controlPlane.nodeMonitorGraceSeconds" ? "controlPlane.fastFailover" : key;
 }
 
 /** The part of a recorded setting that decides how many pods fit on a node. */

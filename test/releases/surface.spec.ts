@@ -3,6 +3,9 @@ import { meaningOf, type Example } from "./support/examples";
 import { FORMATS, frozen, ROOT } from "./support/releases";
 import { surfaceOf, type Surface } from "./support/surface";
 
+/** Defaults that have changed on purpose. No frozen example sets these keys. */
+const NEW_DEFAULTS: Record<string, unknown> = { "loadBalancer.advertSeconds": 0.1 };
+
 /** Those of `before` that `now` lacks. */
 function lost<T>(before: readonly T[], now: readonly T[]): T[] {
   return before.filter((one) => !now.includes(one));
@@ -44,7 +47,9 @@ describe("surface of the releases", () => {
           assert.ok("storage.localPath.folder" in meaning);
           assert.deepEqual(
             Object.fromEntries(Object.keys(meaning).map((path) => [path, now[path]])),
-            meaning,
+            Object.fromEntries(
+              Object.keys(meaning).map((path) => [path, NEW_DEFAULTS[path] ?? meaning[path]]),
+            ),
           );
         });
       }

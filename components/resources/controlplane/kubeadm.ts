@@ -2,6 +2,7 @@ import { toYaml } from "../../spec/yaml";
 import { etcdEndpoints } from "../etcd/config";
 import { LEAF } from "../pki/validity";
 import { ETCD_IMAGE_REPOSITORY } from "../../spec/artifacts";
+import { FAST_FAILOVER } from "../../spec/controlPlane";
 import { timeoutOf } from "../../spec/timeoutFactor";
 import type { ClusterSpec } from "../../spec/types";
 import { API_SERVER_PORT, ETCD_METRICS_PORT } from "../../spec/wellKnown";
@@ -147,6 +148,7 @@ function clusterConfig(cluster: ClusterSpec) {
         profiling: "false",
         "node-cidr-mask-size": String(network.nodeCidrMaskSize),
         "node-monitor-grace-period": `${controlPlane.nodeMonitorGraceSeconds}s`,
+        ...(controlPlane.fastFailover === true && FAST_FAILOVER.controllerManager),
         ...controlPlane.controllerManagerArgs,
       }),
     },
@@ -261,6 +263,7 @@ function kubeletConfig(cluster: ClusterSpec) {
     cgroupDriver: "systemd",
     maxPods: cluster.node.maxPods,
     nodeStatusUpdateFrequency: "10s",
+    ...(cluster.controlPlane.fastFailover === true && FAST_FAILOVER.kubelet),
     // Signed by the cluster CA and approved by kubelet-serving-approver on the masters.
     serverTLSBootstrap: true,
     rotateCertificates: true,

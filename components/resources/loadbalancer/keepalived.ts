@@ -39,7 +39,7 @@ const PREEMPT_DELAY = 5;
 
 /**
  * Priority of the host at this position: 100, 90, 40, 30. The highest gets the VIP. When its owner fails, each host waits longer by the share
- * of an advert's interval that its priority lacks of 256 (RFC 9568, Skew_Time). The gap of 50 makes the third wait 50 ms more than the second,
+ * of an advert's interval that its priority lacks of 256 (RFC 9568, Skew_Time). The gap of 50 makes the third wait 20 ms more than the second,
  * so that they don't both take the VIP.
  */
 export function vrrpPriority(index: number): number {

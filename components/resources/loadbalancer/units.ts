@@ -4,7 +4,7 @@ import { KEEPALIVED_PATHS } from "./keepalived";
 /**
  * Drop-in of the distribution's haproxy.service.
  *
- * Writes the file that makes Keepalived move the VIP: after a crash at once, and 0.5 s (two adverts) before a planned stop, so that clients lose
+ * Writes the file that makes Keepalived move the VIP: after a crash at once, and 0.5 s before a planned stop, so that clients lose
  * no new connection. Without StartLimitIntervalSec=0 systemd would give up after five starts in ten seconds.
  */
 export const HAPROXY_DROP_IN = `[Unit]

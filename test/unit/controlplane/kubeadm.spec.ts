@@ -139,6 +139,15 @@ describe("kubeadm's configuration", () => {
     }
   });
 
+  it("shortens the times of etcd, the controller-manager and the kubelets together, with fastFailover", () => {
+    const config = goodConfig({ topology: "stacked", controlPlane: { fastFailover: true } });
+    const fast = parseCluster(without(["etcd-1", "etcd-2", "etcd-3"], config));
+    assert.equal(args(clusterConfig(fast).etcd.local!)["election-timeout"], "500");
+    assert.equal(args(clusterConfig(fast).controllerManager)["node-monitor-grace-period"], "15s");
+    assert.match(initConfig(fast), /nodeLeaseDurationSeconds: 16/);
+    assert.doesNotMatch(initConfig(STACKED), /nodeLeaseDurationSeconds|node-monitor-period/);
+  });
+
   it("knows every member of external etcd and the client certificate for it", () => {
     assert.deepEqual(clusterConfig().etcd, {
       external: {

@@ -184,6 +184,10 @@ describe("the preview of a rolling change", () => {
   for (const [keys, line] of [
     [{ controlPlane: { schedulerArgs: { v: "2" } } }, /master-3: kube-scheduler$/m],
     [{ etcd: { quotaGiB: 2 } }, /etcd-3: etcd$/m],
+    [
+      { controlPlane: { fastFailover: true } },
+      /fastFailover[^]*etcd-3: etcd[^]*manager[^]*worker-1.*kubelet/,
+    ],
     [{ kubelet: { podPidsLimit: 200 } }, /worker-3: kubelet$/m],
     [{ kubelet: { maxPods: 50 } }, /worker-3: kubelet; drained$/m],
     [{ kubelet: { kubeReserved: { cpu: "1" } } }, /worker-3: kubelet; drained$/m],

@@ -35,7 +35,7 @@ describe("parseCluster", () => {
       architecture: "amd64",
       artifacts: { kind: "upstream" },
       endpoint: { address: "192.168.10.100", dnsName: "k8s-api.example.com", port: 6443 },
-      loadBalancer: { mode: "haproxy", virtualRouterId: 51, advertSeconds: 0.25, nopreempt: false },
+      loadBalancer: { mode: "haproxy", virtualRouterId: 51, advertSeconds: 0.1, nopreempt: false },
       network: {
         cni: "calico",
         podCidr: "10.244.0.0/16",

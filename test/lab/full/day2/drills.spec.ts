@@ -5,7 +5,7 @@ import { MASTERS, removeAll, withNewHosts } from "../../support/cluster";
 import { passedDrill } from "../../support/drill";
 import { assertNothingBroken, ha, health, startHa, type HaRun } from "../../support/ha";
 import { kubectl } from "../../support/kubectl";
-import { lab, progress, runOn, saveKubeconfig, up } from "../../support/lab";
+import { editConfig, lab, progress, runOn, saveKubeconfig, up } from "../../support/lab";
 import { configureRemoteFolder } from "../../support/remoteStore";
 import { eventually } from "../../support/timeouts";
 import { vipOwners } from "../../support/vip";
@@ -90,6 +90,17 @@ describe("ha drill on three hosts with a remote store", () => {
     child.kill("SIGSTOP");
     await assertHeals().finally(() => child.kill("SIGKILL"));
     await assertNothingBroken();
+  });
+
+  it("ends the requests to a dead worker sooner with fastFailover, which a running cluster takes", async () => {
+    await editConfig((cluster) => {
+      cluster["controlPlane"] = { ...(cluster["controlPlane"] as object | undefined), fastFailover: true };
+    });
+    await up();
+    const { results } = await passedDrill("worker");
+    // Without it, a node is NotReady after 40 s at the earliest.
+    const failing = results[0]?.checks.find(({ what }) => what.includes("Service fail"));
+    assert((failing?.value ?? Infinity) < 40, JSON.stringify(failing));
   });
 
   it("says when the right alert fired, if monitoring is on", async () => {
