@@ -2,11 +2,12 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import { down } from "../lab/hosts/hosts";
 import { thisLab, type Lab } from "../lab/lab";
 import { RATE } from "../lab/probes/requests";
+import { readState } from "../lab/up";
 import { messageOf } from "../ha/shared/errors";
 import { Progress } from "../ha/shared/progress";
-import { clear, measureAddOns, measureScript, measureUp } from "./variants";
+import { buildCompact, clear, measureAddOns, measureScript, measureUp } from "./variants";
 import type { AddOnRun, ScriptRun, UpRun } from "./figures";
-import { buildCompact, compactReport, measureCompact } from "./compact";
+import { failoverReport, measureFailovers } from "./failover";
 import { firstDownloadReport, measureFirstDownload } from "./firstDownload/firstDownload";
 import { CpuMeter } from "./cpuTime";
 import { forTerminal, type Report } from "./goals";
@@ -61,11 +62,19 @@ const program = new Command("bench")
   .action(bench);
 
 program
-  .command("compact")
-  .description("measures writes while each of three hosts loses power")
-  .option("--runs <n>", "builds, each with three losses of power", count, 3)
+  .command("failover")
+  .alias("compact")
+  .description("measures writes by ha drill, on the cluster that npm run lab has built")
+  .option("--runs <n>", "runs of each drill", count, 3)
   .addOption(saveOption())
-  .action((options: Repeated) => repeat("compact", options, measureCompact, compactReport));
+  .action(async ({ runs, save }: Repeated) => {
+    const state = await readState(lab);
+    if (!state) throw new Error("the lab has no cluster. Next: npm run lab");
+    const result = await printMeasurement(async (progress) =>
+      failoverReport(await measureFailovers(lab, progress, runs)),
+    );
+    if (save) saveFigures(state.shape.profile === "compact" ? "failover-compact" : "failover", result);
+  });
 
 program
   .command("first-download")
@@ -228,7 +237,7 @@ async function hosts({ runs, only, rate, save }: WithClients & { only?: Kind }):
 
 /** Repeats a measurement that builds its own cluster, and removes the lab afterwards. */
 async function repeat<T>(
-  section: "compact" | "first-download" | "upgrade",
+  section: "first-download" | "upgrade",
   { runs, save }: Repeated,
   measure: (lab: Lab, progress: Progress) => Promise<T>,
   report: (runs: readonly T[]) => Report,

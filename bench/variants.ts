@@ -6,7 +6,7 @@ import type { TracedStep } from "../lab/events";
 import { down, memory } from "../lab/hosts/hosts";
 import { inLabNetwork, type Lab } from "../lab/lab";
 import type { Progress } from "../ha/shared/progress";
-import { DEFAULT_SHAPE, PARTS, type Shape } from "../lab/labHosts";
+import { COMPACT_SHAPE, DEFAULT_SHAPE, PARTS, type Shape } from "../lab/labHosts";
 import { engineOf, operate, prepare, pulumiUp, readState, writeKubeconfig } from "../lab/up";
 import { BUNDLE_URL, renderByHand } from "./by-hand/render";
 import { criticalPath, dependenciesOf } from "./criticalPath";
@@ -24,6 +24,13 @@ const SCRIPT_TIMEOUT = 600;
 export async function clear(lab: Lab): Promise<void> {
   await down(lab);
   await rm(lab.dir, { recursive: true, force: true });
+}
+
+/** Builds three new hosts without add-ons; gives the seconds of `up`. */
+export async function buildCompact(lab: Lab, progress: Progress): Promise<number> {
+  await clear(lab);
+  const engine = await prepare(lab, { ...COMPACT_SHAPE, without: PARTS }, progress);
+  return (await timed(() => pulumiUp(lab, engine, progress)))[1];
 }
 
 /** Measures `pulumi up` on newly booted hosts, and then `ha health`. */

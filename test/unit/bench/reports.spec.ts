@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
-import { compactReport } from "../../../bench/compact";
 import { backupReport } from "../../../bench/etcd/backup";
 import { restoreReport } from "../../../bench/etcd/restore";
+import { failoverReport } from "../../../bench/failover";
 import type { AddOnRun } from "../../../bench/figures";
 import { firstDownloadReport } from "../../../bench/firstDownload/firstDownload";
 import { forTerminal, type Report } from "../../../bench/goals";
@@ -10,6 +10,7 @@ import { addOnSummary, summary } from "../../../bench/report";
 import { SECTIONS } from "../../../bench/save";
 import { scaleReport } from "../../../bench/scale/scale";
 import { upgradeReport } from "../../../bench/upgrade";
+import { check } from "../../../ha/drill/result";
 import { read, section } from "../../docs/markdown";
 
 const up: AddOnRun = {
@@ -37,13 +38,19 @@ const experience = {
   lostWrites: 0,
   watch: { gap: 0.1, wrong: [] },
 };
-const loss = (hadVip: boolean, ledEtcd: boolean, gap: number) => ({
-  hadVip,
-  ledEtcd,
-  gap,
-  failed: 2,
-  lost: 0,
+const drilled = (drill: string, gap: number) => ({
+  drill,
+  checks: [
+    check("another host takes over", 0.4, 4, "s"),
+    check("longest gap of writes", gap, 4, "s"),
+    check("failed writes", 2, 80, ""),
+    check("acknowledged writes that were lost", 0, 0, ""),
+  ],
 });
+const failover = failoverReport([
+  drilled("load-balancer", 0.7),
+  ...[0.8, 0.9, 1.4].map((gap) => drilled("control-plane", gap)),
+]);
 const latencies = { reads: [{ at: 0, ms: 5, ok: true }], writes: [{ at: 0, ms: 9, ok: true }] };
 const scale = { resources: 316, state: 1.5, first: 21, second: 7, preview: 6, cpu: 26, memory: 0.3 };
 
@@ -51,10 +58,8 @@ const REPORTS: Record<(typeof SECTIONS)[number], Report> = {
   build: summary(runs),
   "add-ons": addOnSummary(runs),
   "first-download": firstDownloadReport([{ seconds: 400, bytes: 7e8 }]),
-  compact: compactReport([
-    [loss(true, true, 1.4), loss(false, true, 1.2), loss(false, false, 0.2)],
-    [loss(true, true, 2.5), loss(true, false, 1)],
-  ]),
+  failover,
+  "failover-compact": failover,
   upgrade: upgradeReport([{ build: 100, upgrade: 200, experience }]),
   hosts: exchangeReport((Object.keys(KINDS) as Kind[]).map((kind) => ({ kind, seconds: 60, ...experience }))),
   restore: restoreReport([40, 70], 0),
@@ -84,7 +89,7 @@ describe("the reports of the benchmarks", () => {
 
   it("show each goal on the terminal, judged by the worst run", () => {
     const verdicts = (report: Report) => forTerminal(report).match(/(?<=^ {2})(met|missed)\b/gm);
-    assert.deepEqual(verdicts(REPORTS.compact), ["missed", "met", "met", "met"]);
+    assert.deepEqual(verdicts(REPORTS.failover), ["met", "missed"]);
     assert.deepEqual(verdicts(REPORTS.upgrade), ["met", "missed", "met", "missed"]);
     assert.deepEqual(verdicts(REPORTS.restore), ["missed"]);
     assert.deepEqual(verdicts(REPORTS["first-download"]), ["missed"]);
