@@ -67,6 +67,13 @@ describe("the judgement of a drill", () => {
       assert.match(missed({ ...short, samples }).join(), /^events/);
   });
 
+  it("judges the watch by a mark of its own, if it has one", () => {
+    const failing = (watch?: number) =>
+      clientChecks(short, { gap: 1, watch }).flatMap(({ passed, what }) => (passed ? [] : what));
+    assert(failing().includes("longest gap of the watch"));
+    assert.deepEqual(failing(2), ["longest gap of writes"]);
+  });
+
   it("allows failed requests to the Service only while a dead worker's pod may be behind it", () => {
     const failing = {
       ...short,
