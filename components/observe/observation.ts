@@ -108,6 +108,9 @@ export interface Survey {
   readonly etcdCluster?: string | undefined;
 }
 
+/** How far kubeadm has made a host a node. `begun`: a run has ended in the middle of that, and the next one resets the host first. */
+export type JoinState = "none" | "begun" | "done";
+
 /** A running cluster. A part is absent if it was not asked for, or could not be read. */
 export interface Observation {
   readonly members?: readonly Member[] | undefined;
@@ -148,6 +151,8 @@ export interface Observer {
   survey(names: readonly string[]): Promise<Survey[]>;
   /** The parts that a run has left in the middle of a change. It needs no staged config; none if the host does not answer. */
   unfinished(name: string): Promise<HostPart[]>;
+  /** Undefined if the host does not answer. */
+  joinState(name: string): Promise<JoinState | undefined>;
   /** Asks the hosts of a service whether they provide it. @param names default: all; for `node` the control plane nodes */
   providers(service: Service, names?: readonly string[]): Promise<Provider[]>;
 }

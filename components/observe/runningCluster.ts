@@ -15,6 +15,7 @@ import type {
   ApiServer,
   DeprecatedApi,
   HostPart,
+  JoinState,
   Observation,
   Observer,
   Provider,
@@ -23,7 +24,7 @@ import type {
   Topic,
 } from "./observation";
 import { apiIsReady, providersOf } from "./providers";
-import { survey, unfinishedParts } from "./survey";
+import { joinStateOf, survey, unfinishedParts } from "./survey";
 
 /** Seconds after which a request to the API without an answer fails. */
 const REQUEST_SECONDS = 30;
@@ -90,6 +91,10 @@ export class RunningCluster<H extends Hosts = Hosts> implements Observer {
   unfinished(name: string): Promise<HostPart[]> {
     const remote = this.hosts.all.find(({ host }) => host.name === name);
     return remote ? unfinishedParts(remote) : Promise.resolve([]);
+  }
+
+  joinState(name: string): Promise<JoinState | undefined> {
+    return joinStateOf(this.hosts.named(name));
   }
 
   providers(service: Service, names?: readonly string[]): Promise<Provider[]> {

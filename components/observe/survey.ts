@@ -3,7 +3,7 @@ import { runPhase } from "../host/phases";
 import { UnreachableError, type Remote } from "../host/remote";
 import { retry } from "../host/retry";
 import { ensureScript } from "../host/scriptFile";
-import type { HostPart, Survey } from "./observation";
+import type { HostPart, JoinState, Survey } from "./observation";
 
 /** Seconds for which a host may still boot after a loss of power. */
 const BOOT_SECONDS = 30;
@@ -35,6 +35,14 @@ export async function survey(remote: Remote, script?: string): Promise<Survey> {
 export async function unfinishedParts(remote: Remote): Promise<HostPart[]> {
   const names = await remote.run("ls /var/lib/ha-kubernetes/before").catch(() => "");
   return names.split("\n").filter(Boolean) as HostPart[];
+}
+
+/** Reads the marks of node/scripts/node.sh; undefined if the host does not answer. */
+export async function joinStateOf(remote: Remote): Promise<JoinState | undefined> {
+  const marks = await remote.run("ls /var/lib/ha-kubernetes || true").catch(() => undefined);
+  const has = (mark: string): boolean => marks?.split("\n").includes(mark) === true;
+  if (marks === undefined) return undefined;
+  return has("built") ? "done" : has("kubeadm-started") ? "begun" : "none";
 }
 
 async function requireBuilt(remote: Remote): Promise<void> {

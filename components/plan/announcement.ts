@@ -12,6 +12,8 @@ export interface Announcement {
   readonly claims: readonly string[];
   /** Roles of the hosts that were seen to have restarts left. */
   readonly restarts: readonly Role[];
+  /** Workers that have joined, or will, since the last complete `up`. They get their settings from the cluster, where a restore may have left old ones. */
+  readonly newWorkers: readonly string[];
   /** Whether hosts were seen that have to leave, or to be put in service again. */
   readonly hosts: boolean;
 }
@@ -41,6 +43,7 @@ export function announcementOf({
     known: wanted.known,
     claims: fates.filter(({ fate }) => fate === "deleted").map(({ claim }) => claim),
     restarts: read.nodes ? [...new Set(restarts)] : [],
+    newWorkers: wanted.unbuilt.filter((name) => roles.get(name) === "worker"),
     hosts: read.nodes !== undefined && plan.lost.length + plan.repairs.length + leaving.length > 0,
   };
 }

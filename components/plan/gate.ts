@@ -1,9 +1,9 @@
 /** The gate before every step that takes something out of service: the other hosts must be able to do without it. */
-import type { Member, Provider, Service } from "../observe/observation";
+import type { Member, Observation, Provider, Service } from "../observe/observation";
 import { etcdRole } from "../spec/hosts/etcdHosts";
 import { hasRole } from "../spec/hosts/roles";
 import { quorum } from "../spec/quorum";
-import { planMembers, votesRefusal } from "./members";
+import { downIn, planMembers, votesRefusal, type Voter } from "./members";
 import { nameOf } from "./membership";
 import { namesIn, type Host, type Wanted } from "./wanted";
 
@@ -39,10 +39,32 @@ export function whyNotWithout(
 
 /** Why etcd can't lose this member for good; undefined if it can. */
 export function whyNotRemoved(member: Member, members: readonly Member[]): string | undefined {
-  const voters = members
+  return votesRefusal(planMembers(votersIn(members), { lost: [], joining: [], leaving: [nameOf(member)] }));
+}
+
+/** Why a control plane node whose join was interrupted can't be reset for another attempt; undefined if it can. */
+export function whyNotReset(
+  name: string,
+  { members = [], apiServers = [] }: Observation,
+): string | undefined {
+  const refusal = (reason: string, down: readonly string[]): string =>
+    `the join of ${name} was interrupted, and the next attempt resets that node first, but ${reason}. ` +
+    `Safe order: leave ${name} on, first start ${down.join(", ")}, then run pulumi up again. ` +
+    "A host that is permanently lost needs `lost: true` in its entry";
+  const member = members.find((one) => one.name === name && one.healthy);
+  if (member && whyNotRemoved(member, members) !== undefined)
+    return refusal("etcd would lose its quorum without it", downIn(votersIn(members)));
+  const [ready, down] = [true, false].map((works) =>
+    namesIn(apiServers.filter(({ version }) => (version !== undefined) === works)),
+  );
+  return ready?.join() === name ? refusal("it has the only ready API server", down ?? []) : undefined;
+}
+
+/** The members that have a vote. */
+export function votersIn(members: readonly Member[]): Voter[] {
+  return members
     .filter(({ learner }) => !learner)
     .map((one) => ({ name: nameOf(one), healthy: one.healthy }));
-  return votesRefusal(planMembers(voters, { lost: [], joining: [], leaving: [nameOf(member)] }));
 }
 
 /** Whether a run may act that has the lock on this many of etcd's hosts. Two runs can't both have it on most of them. */

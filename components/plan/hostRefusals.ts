@@ -1,6 +1,7 @@
 /** Why hosts can't join or leave. */
 import { etcdRole } from "../spec/hosts/etcdHosts";
 import { hasRole } from "../spec/hosts/roles";
+import { votersIn } from "./gate";
 import type { HostChange } from "./hosts";
 import { planMembers, votesRefusal, type MemberPlan } from "./members";
 import { nameOf } from "./membership";
@@ -23,9 +24,7 @@ export function hostRefusals(change: HostChange): Refusal[] {
     ...firm(unknownHosts(membership.unknown)),
     ...firm(halfRemovedHosts(membership.halfRemoved)),
     ...firm(order),
-    ...passing(
-      order === undefined ? votes && (neededLostMember(change, votes) ?? votesRefusal(votes)) : undefined,
-    ),
+    ...passing(order === undefined ? votes && votesRefusal(votes) : undefined),
     ...passing(lastBalancerLeaves(change)),
     ...firm(volumesRefusal(fates)),
     ...firm(unannouncedClaims(change)),
@@ -46,22 +45,13 @@ export function votesOf({ wanted, seen, membership }: HostChange): MemberPlan | 
     leaving: membership.leavingMembers.map(nameOf),
   };
   if (!seen.members || Object.values(change).every((names) => names.length === 0)) return undefined;
-  const voters = seen.members
-    .filter(({ learner }) => !learner)
-    .map((one) => ({ name: nameOf(one), healthy: one.healthy }));
+  const voters = votersIn(seen.members);
+  // Lost control plane nodes leave before any join, while the old member of a reinstalled node still counts.
+  const early = planMembers(voters, { lost: change.lost, joining: [], leaving: [] });
+  if (wanted.topology === "stacked" && early.refused?.needed === true) return early;
   // Its member is down until then, and no obstacle to the changes that follow its join.
   const first = namesIn(awaitedMembers({ wanted, seen }).slice(0, 1));
   return planMembers(voters, { ...change, joining: [...new Set([...first, ...change.joining])] });
-}
-
-/** Switching such a host off, as its entry suggests, would end the quorum. */
-function neededLostMember({ membership }: HostChange, { refused }: MemberPlan): string | undefined {
-  const name = refused?.name;
-  if (!membership.lostMembers.some((member) => member.healthy && nameOf(member) === name)) return undefined;
-  return (
-    `etcd would lose its quorum without ${name}, whose member works although it is marked as lost. ` +
-    `Safe order: leave that host on, put the entry of ${name} back as it was and run pulumi up; then remove it`
-  );
 }
 
 /** The hosts that have yet to get a working member, in the order in which they join. */

@@ -33,7 +33,10 @@ export interface MemberPlan {
   readonly voters: readonly Voter[];
   readonly steps: readonly MemberStep[];
   /** The step that would fail or cost the quorum; undefined if there is none. */
-  readonly refused?: MemberStep;
+  readonly refused?: MemberStep & {
+    /** Whether the member is marked as lost, but works: switching its host off would end the quorum. */
+    readonly needed: boolean;
+  };
 }
 
 /** Plans a change of etcd's members, one at a time. Steps that an interrupted `up` has taken already are left out. */
@@ -47,7 +50,8 @@ export function planMembers(members: readonly Voter[], change: MemberChange): Me
     const next = joins ? [...now, { name, healthy: true }] : now.filter((voter) => voter.name !== name);
     const step = { name, joins, voters: next };
     const possible = joins ? now.every(({ healthy }) => healthy) : hasQuorum(now) && hasQuorum(next);
-    if (!possible) return { voters, steps, refused: step };
+    const needed = change.lost.includes(name) && now.some((voter) => voter.name === name && voter.healthy);
+    if (!possible) return { voters, steps, refused: { ...step, needed } };
     steps.push(step);
     now = next;
   }
@@ -62,6 +66,11 @@ export function hasQuorum(voters: readonly Voter[]): boolean {
 /** Why the members can't change, with the safe order; undefined if they can. */
 export function votesRefusal({ voters, steps, refused }: MemberPlan): string | undefined {
   if (!refused) return undefined;
+  if (refused.needed)
+    return (
+      `etcd would lose its quorum without ${refused.name}, whose member works although it is marked as lost. ` +
+      `Safe order: leave that host on, put the entry of ${refused.name} back as it was and run pulumi up; then remove it`
+    );
   const now = steps.at(-1)?.voters ?? voters;
   const down = downIn(now)
     .filter((name) => name !== refused.name)

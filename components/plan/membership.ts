@@ -1,6 +1,7 @@
 /** Who belongs to the cluster: the one place that compares the config's hosts with etcd's members and the nodes. */
 import type { Member, Observation } from "../observe/observation";
 import { etcdRole } from "../spec/hosts/etcdHosts";
+import { minorsBetween } from "../spec/versionNumbers";
 import type { Departures } from "./volumes";
 import { isNode, namesIn, type Host, type Wanted } from "./wanted";
 
@@ -40,6 +41,17 @@ export function membershipOf(wanted: Wanted, seen: Observation): Membership {
     (name) => nodes.has(name) && !listed.has(name) && !leaving.includes(name),
   );
 
+  // A run that did not end has not noted its nodes. Those are somebody else's, until an upgrade would leave their API servers behind.
+  const leftBehind = namesIn(
+    [...nodes.values()].filter(
+      ({ name, controlPlane, kubelet }) =>
+        controlPlane &&
+        !listed.has(name) &&
+        !leaving.includes(name) &&
+        minorsBetween(kubelet, wanted.versions.kubernetes) > 0,
+    ),
+  );
+
   const memberHosts = hosts.filter(({ role }) => role === etcdRole(wanted.topology));
   const members = seen.members ?? [];
   // A new host may have the address of a lost one.
@@ -77,7 +89,7 @@ export function membershipOf(wanted: Wanted, seen: Observation): Membership {
     leavingMembers,
     unknown: [
       ...new Set([
-        ...(restored ? [] : strange),
+        ...(restored ? [] : [...strange, ...leftBehind]),
         ...others.filter((member) => !leavingMembers.includes(member)).map(nameOf),
       ]),
     ],

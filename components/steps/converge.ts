@@ -4,6 +4,7 @@ import { REAL_TIME } from "../host/retry";
 import type { Observation, Observer, Survey } from "../observe/observation";
 import type { Edit } from "../plan/expected";
 import { expectation, forecast, type Forecast } from "../plan/forecast";
+import { whyNotReset } from "../plan/gate";
 import { unannouncedClaims } from "../plan/hostRefusals";
 import { unhealthyHosts } from "../plan/obstacles";
 import { BASICS, detailsFor, plan, refusalText, type Plan } from "../plan/plan";
@@ -60,6 +61,21 @@ export async function prepareJoins(run: Run, goal: Goal): Promise<void> {
 export async function prepareRejoin(run: Run, wanted: Wanted): Promise<void> {
   const seen = await run.cluster.observe(["members"]);
   await removeDeadMembers(run, plan({ ...wanted, known: seen.members ?? [] }, seen));
+}
+
+/** Before a control plane node's join, which begins with a reset if an earlier one was interrupted. @throws if the cluster depends on that node */
+export async function guardReset(run: Run, { hosts }: Wanted, name: string): Promise<void> {
+  const { cluster } = run;
+  if ((await cluster.joinState(name)) !== "begun") return;
+  const others = hosts.filter((host) => host.role === "master" && host.name !== name);
+  const states = await Promise.all(others.map((host) => cluster.joinState(host.name)));
+  // All control plane nodes are being built anew, so none could take over.
+  if (states.every((state) => state === "none" || state === "begun")) return;
+  const check = async (): Promise<void> => {
+    const text = whyNotReset(name, await cluster.observe(["members", "apiServers"]));
+    if (text !== undefined) refuse([{ text }]);
+  };
+  await patiently(run, check, Math.min(run.gateSeconds ?? 0, 30));
 }
 
 /** Restarts on these hosts what differs from the config that they have staged. */

@@ -2,7 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { hooksOf, joinedHooks } from "../../host/hooks";
 import type { PhaseGuard } from "../../host/remoteHost";
 import { wantedOf } from "../../plan/fromConfig";
-import { prepareJoins } from "../../steps/converge";
+import { guardReset, prepareJoins } from "../../steps/converge";
 import type { Lock } from "../../steps/lock";
 import { guardOf, LockOfUp, type LockArgs } from "./lockOfUp";
 import { withRun } from "./runOfUp";
@@ -18,4 +18,26 @@ export function guardOfMembers(args: LockArgs, resource: pulumi.Resource): Phase
   let done: Promise<void> | undefined;
   const hooks = hooksOf(() => (done ??= guard ? lock.during(prepare) : prepare()));
   return { hooks: joinedHooks(guard?.hooks, hooks) ?? hooks, covers: (phase) => guard?.covers(phase) };
+}
+
+/** The guard of phase `apply` on the control plane nodes of this component. A running cluster may depend on a node that has half joined. */
+export function guardOfControlPlane(
+  name: string,
+  args: LockArgs,
+  resource: pulumi.Resource,
+): PhaseGuard | undefined {
+  const { cluster } = args;
+  const lock = cluster.living ? LockOfUp.of(args) : undefined;
+  const guard = cluster.topology === "stacked" ? guardOfMembers(args, resource) : lock;
+  if (!lock || !guard) return guard;
+  const hooks = hooksOf(async (call) => {
+    const host = cluster.hosts.masters.find((one) => call.name === `${name}-${one.name}-apply`);
+    if (!host) return;
+    await lock.during((held) =>
+      withRun(resource, { ...args, lock: held, patience: 0 }, (run) =>
+        guardReset(run, wantedOf(cluster), host.name),
+      ),
+    );
+  });
+  return { hooks: joinedHooks(guard.hooks, hooks) ?? hooks, covers: (phase) => guard.covers(phase) };
 }

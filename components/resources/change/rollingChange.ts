@@ -76,6 +76,7 @@ export class RollingChange extends pulumi.ComponentResource {
       ...edits,
       pulumi.interpolate`work=${work}`,
       `record=${fingerprint(builtWith(cluster))}`,
+      `workers=${fingerprint(cluster.hosts.workers.map(({ name, ssh }) => [name, ssh.hostKey]))}`,
     ]);
     const create = pulumi.unsecret(words.apply((all) => `true ${all.join(" ")}`));
     const dependsOn = [...groups.flatMap(({ applied }) => applied), ...after];
@@ -91,7 +92,8 @@ export class RollingChange extends pulumi.ComponentResource {
           workFound: changed.includes("work"),
         },
       );
-      if (roles.length > 0) await lock?.during((held) => this.run(args, roles, held));
+      if (roles.length + (announced?.newWorkers.length ?? 0) > 0)
+        await lock?.during((held) => this.run(args, roles, held));
     };
     const command = new remote.Command(
       `${name}-steps`,
@@ -127,7 +129,9 @@ export class RollingChange extends pulumi.ComponentResource {
     const unbuilt = namesIn(hosts.filter((host) => !groups.some(({ role }) => role === host.role)));
     const wanted = { ...all, hosts, unbuilt, republish: roles.includes("master") };
     const scripts = Object.fromEntries(groups.map(({ role, script }) => [role, script?.text]));
-    const names = namesIn(hosts.filter(({ role }) => roles.includes(role)));
+    const names = namesIn(
+      hosts.filter(({ name, role }) => roles.includes(role) || args.announced?.newWorkers.includes(name)),
+    );
     return withRun(this, { ...args, onlyEtcd: onlyEtcd(groups), scripts, lock }, (run) =>
       restartHosts(run, wanted, names),
     );

@@ -15,8 +15,7 @@ import { NODE_SCRIPTS } from "../node/scripts";
 import type { NamedSecrets } from "../../objects/secrets";
 import { encryptionKey } from "../pki/certificates";
 import type { Pki } from "../pki/pki";
-import { guardOf } from "../change/lockOfUp";
-import { guardOfMembers } from "../change/memberJoins";
+import { guardOfControlPlane } from "../change/memberJoins";
 import { readyAfter, type StagedGroup } from "../change/rollingChange";
 import { generationOf, GENERATIONS_FILE, generationsOf, generationsText } from "../../spec/rotation";
 import type { ClusterSpec, HostSpec } from "../../spec/types";
@@ -88,7 +87,7 @@ export class ControlPlane extends HostGroup {
       // etcd takes one learner at a time, and kubeadm waits for its place. That is fast, but a running cluster must not risk two failed joins.
       rollout: { order: cluster.topology === "stacked" && cluster.living ? "one by one" : "first alone" },
       after: args.after,
-      guard: cluster.topology === "stacked" ? guardOfMembers(args, this) : guardOf(args),
+      guard: guardOfControlPlane(name, args, this),
       formerNames: { stage: "prepare", apply: "kubeadm" },
       stage: (host) => ({
         parameters: { cluster: pki.clusterId, first: originParameters(cluster, host).first, ...certificates },

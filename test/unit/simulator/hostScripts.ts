@@ -35,7 +35,7 @@ export async function applyNode(process: Process, host: Entry) {
   if (machine.built) return;
   const { kubernetes } = machine.staged!;
   const stacked = role === "master" && world.topology === "stacked";
-  if (machine.parts.node)
+  if (machine.parts.node ?? machine.parts.etcd)
     await process.change(`reset ${name}`, () => {
       // master_reset takes its member out before it ends it.
       const member = world.memberOn(machine);

@@ -256,6 +256,10 @@ export class KeyModel implements KeyCluster {
     return [];
   }
 
+  async joinState() {
+    return "done" as const;
+  }
+
   private changeFiles(machine: Machine, stage: HostStage, key: Key): void {
     const [files, id] = [machine.files[key], this.sent[key] ?? assert.fail()];
     if (key === "admin") this.data.admins = stage === "drop" ? [id] : [...new Set([...this.data.admins, id])];

@@ -1,5 +1,6 @@
 /** What components/observe would see of the model. */
 import type {
+  JoinState,
   Observation,
   Observer,
   Provider,
@@ -72,6 +73,12 @@ export class ModelObserver implements Observer {
   unfinished(name: string) {
     const host = this.hosts.find((one) => one.name === name);
     return Promise.resolve([...((host && this.world.reach(host)?.unfinished) ?? [])]);
+  }
+
+  joinState(name: string): Promise<JoinState | undefined> {
+    const machine = this.world.reach(this.hosts.find((one) => one.name === name)!);
+    const hasBegun = (machine?.parts.node ?? machine?.parts.etcd) !== undefined;
+    return Promise.resolve(machine && (machine.built ? "done" : hasBegun ? "begun" : "none"));
   }
 
   providers(service: Service, names?: readonly string[]) {

@@ -20,6 +20,7 @@ const ADVICE: readonly Advice[] = [
   ],
   ["new host joins later", /first run pulumi up without the entry of (\w+)/, withoutHosts],
   ["host is still needed", /put the entry of (\w+) back/, (site, [name = ""]) => site.putBack(name)],
+  ["half-joined node is needed", /the join of \w+ was interrupted.*first start /, health],
   ["votes", /Safe order: first start /, health],
   ["data would be lost", /If the data may go: (?:.|\n)*/, deleteClaims],
   ["claims not listed", /were not listed when this run began.*Next: pulumi up/, () => undefined],

@@ -38,8 +38,9 @@ const BARRED_AGAIN: [Shape, Event[]] = [
   [{ is: "remove", pick: "w1" }, { is: "up" }, { is: "add again" }, { is: "up" }, { is: "restore", pick: 2 }],
 ];
 
-/** Refusals that 2,000 sequences may miss. cases.spec.ts reaches the first seven; the others are last guards behind earlier refusals. */
+/** Refusals that 2,000 sequences may miss. The kept cases reach the first eight; the others are last guards behind earlier refusals. */
 const RARE = [
+  "half-joined node is needed",
   "new host joins later",
   "control plane behind a kubelet",
   "host is still needed",

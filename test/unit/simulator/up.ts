@@ -5,6 +5,7 @@ import { refusalText } from "../../../components/plan/plan";
 import { isNode, namesIn, type Wanted } from "../../../components/plan/wanted";
 import type { Role } from "../../../components/spec/types";
 import {
+  guardReset,
   lookAhead,
   prepareJoins,
   removeHosts,
@@ -127,7 +128,11 @@ export async function up(process: Process, stack: Stack, selection?: Selection) 
     state.due = state.due.filter((one) => one !== phase);
   };
   let prepared: Promise<void> | undefined;
-  const prepare = () => (prepared ??= prepareJoins(run, { ...wantedOf(world, config), stored }));
+  const prepare = async ({ name, role }: Entry) => {
+    const wanted = wantedOf(world, config);
+    if (role === world.etcdRole) await (prepared ??= prepareJoins(run, { ...wanted, stored }));
+    if (role === "master") await guardReset(run, wanted, name);
+  };
   for (const role of ROLES) {
     if (role === "master" && hasHooks && lost.some(isNode)) await removal("remove_lost", removeLostHosts);
     for (const host of chosen) if (host.role === role) await apply(process, stack, host, prepare);
@@ -142,9 +147,13 @@ export async function up(process: Process, stack: Stack, selection?: Selection) 
     announced: announced.restarts,
     workFound: state.due.includes("work"),
   });
-  if (roles.length > 0) {
+  if (roles.length + announced.newWorkers.length > 0) {
     process.lock(hosts);
-    const names = namesIn(hosts.filter(({ role }) => roles.some((one) => one === role)));
+    const names = namesIn(
+      hosts.filter(
+        ({ name, role }) => roles.some((one) => one === role) || announced.newWorkers.includes(name),
+      ),
+    );
     const goal = { ...wantedOf(world, config), known: announced.known, stored };
     await restartHosts(run, { ...goal, republish: roles.includes("master") }, names);
     state.due = state.due.filter((one) => one.startsWith("remove"));
@@ -259,12 +268,17 @@ async function stage(process: Process, { config, state }: Stack, host: Entry) {
   await process.pass(`stage ${host.name}`);
 }
 
-async function apply(process: Process, { config, state }: Stack, host: Entry, hook: () => Promise<void>) {
+async function apply(
+  process: Process,
+  { config, state }: Stack,
+  host: Entry,
+  hook: (host: Entry) => Promise<void>,
+) {
   const { world } = process;
   const stored = state.hosts[host.name]!;
   if (stored.applied === stored.staged) return;
   process.lock(active(config));
-  if (host.role === world.etcdRole) await hook();
+  await hook(host);
   if (!login(world, host).staged)
     throw new Error(
       `this host was wiped. Next: write 'lost: true' into the entry of ${host.name} and run pulumi up`,

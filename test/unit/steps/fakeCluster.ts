@@ -60,6 +60,10 @@ export class FakeCluster implements Cluster {
     return (await this.survey([name])).flatMap(({ unfinished }) => unfinished);
   }
 
+  async joinState() {
+    return "done" as const;
+  }
+
   async providers(service: Service, names?: readonly string[]): Promise<Provider[]> {
     const all =
       service === "etcd"
