@@ -58,7 +58,7 @@ const program = new Command("bench")
   .addOption(
     new Option("--variant <variant>", "variant to measure").choices(["all", ...VARIANTS]).default("all"),
   )
-  .addOption(saveOption().conflicts("variant"))
+  .addOption(saveOption())
   .action(bench);
 
 program
@@ -149,6 +149,8 @@ program.parseAsync().catch((error: unknown) => {
 
 /** Runs the variants in turn, each on new hosts. After a failure too, the lab is removed and the finished runs are reported. */
 async function bench({ runs, addOnRuns = runs, variant, save }: Options): Promise<void> {
+  if (save && variant !== "all" && variant !== "services")
+    throw new Error("the table of builds compares several variants. Next: --save without --variant");
   const progress = new Progress(30);
   const cpuMeter = new CpuMeter(lab);
   const minutes = runs * MINUTES_PER_RUN;
@@ -191,7 +193,7 @@ async function bench({ runs, addOnRuns = runs, variant, save }: Options): Promis
         [forTerminal(summary(results)), forTerminal(addOnSummary(results)), traces(results)].join("\n"),
       );
   }
-  if (save) saveFigures("build", summary(results));
+  if (save && variant === "all") saveFigures("build", summary(results));
   if (save && upsWithServices.length > 0) saveFigures("add-ons", addOnSummary(results));
 }
 

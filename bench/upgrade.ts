@@ -9,7 +9,7 @@ import type { Report } from "./goals";
 import { table, worstOf } from "./table";
 import { clear } from "./variants";
 
-const [FROM, TO] = ["1.35.8", "1.36.4"];
+const [FROM, TO] = ["1.36.4", "1.37.2"];
 
 /** Goals: seconds without an acknowledged write, and the time of an upgrade as a multiple of the first build's. */
 const GOAL = { gap: 1, times: 3 };
