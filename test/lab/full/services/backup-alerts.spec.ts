@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import { beforeWithoutTimeout, WITH_MONITORING, withCluster } from "../../support/cluster";
+import { beforeWithoutTimeout, WITH_SERVICES, withCluster } from "../../support/cluster";
 import { errorOf, PROGRAM } from "../../support/etcdBackup";
 import { REMOTE_FOLDER } from "../../support/remoteStore";
 import { runOn, progress, up } from "../../support/lab";
@@ -17,7 +17,7 @@ async function alerts(state: "pending" | "firing"): Promise<string[]> {
 }
 
 describe("alerts on the backup of etcd", () => {
-  withCluster(WITH_MONITORING);
+  withCluster(WITH_SERVICES);
   beforeWithoutTimeout(async () => {
     await REMOTE_FOLDER.configure();
     await up();

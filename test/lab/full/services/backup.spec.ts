@@ -4,9 +4,9 @@ import { backUp, restore } from "../../support/veleroBackup";
 import { onServer } from "../../support/mysql";
 import { labels, query } from "../../support/prometheus";
 import { WITH_SERVICES, withCluster } from "../../support/cluster";
-import { apply, kubectl, waitFor } from "../../support/kubectl";
+import { apply, kubectl, kubectlOnM1, waitFor } from "../../support/kubectl";
 import { assertUpChangesNothing, progress } from "../../support/lab";
-import { eventually } from "../../support/timeouts";
+import { eventually, scaled } from "../../support/timeouts";
 
 const NAMESPACE = "ledger";
 
@@ -36,6 +36,10 @@ describe("backup of workloads", () => {
   // A unique name, as backups of earlier runs may still exist.
   const name = `daily-${started}`;
   after(() => kubectl("delete", "namespace", NAMESPACE, "--wait=false", "--ignore-not-found"));
+  // Only a running Velero removes their finalizer, so they would keep its namespace when a later file disables the backup.
+  after(() =>
+    kubectlOnM1("-n", "velero", "delete", "restores.velero.io", "--all", `--timeout=${scaled(60)}s`),
+  );
 
   it("has an available store, an enabled schedule, and an agent on every worker", async () => {
     const becomes = (phase: string, object: string) =>

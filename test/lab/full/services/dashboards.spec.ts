@@ -21,6 +21,9 @@ function metricsOf(rules: string): string[] {
   );
 }
 
+/** This cluster has no Loki, and no remote store for etcd's backup. backup-alerts.spec.ts finds the store's metrics. */
+const OF_OTHER_CLUSTERS = /^loki_|^ha_kubernetes_etcd_backup_(stored|verified|keys)_/;
+
 withCluster(WITH_SERVICES);
 
 // The dashboard of backups is empty before the first backup.
@@ -48,7 +51,9 @@ describe("dashboards", () => {
 
 describe("alert rules", () => {
   it("use only metrics that exist", async () => {
-    const names = [...new Set(RULES.flatMap(metricsOf))].sort();
+    const names = [...new Set(RULES.flatMap(metricsOf))]
+      .filter((name) => !OF_OTHER_CLUSTERS.test(name))
+      .sort();
     progress.say(`${names.length} metrics in rules`);
     const existing = await query(
       `count by (__name__) (last_over_time({__name__=~"${names.join("|")}"}[1h]))`,
