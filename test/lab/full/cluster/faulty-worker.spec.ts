@@ -5,7 +5,7 @@ import { engineOf, readState } from "../../../../lab/up";
 import { writeStackConfig, type Config } from "../../../../lab/stackConfig";
 import { EXTERNAL, withCluster } from "../../support/cluster";
 import { assertReportedWithin } from "../../support/eventLog";
-import { killedUp } from "../../support/killedUp";
+import { disturbedUp } from "../../support/killedUp";
 import { kubectl } from "../../support/kubectl";
 import { editConfig, failingUp, lab, runOn, up } from "../../support/lab";
 import { eventually } from "../../support/timeouts";
@@ -148,11 +148,17 @@ describe("a new worker with a fault", () => {
   it("joins by another `up` if the first was killed during the join; the ssh user has sudo", async () => {
     await freshConfig();
     await editConfig((cluster) => (newHost(cluster).user = "ops"));
-    await killedUp("lab-worker-w4-apply");
+    // By the host's log, as Pulumi's step begins with a wait for the lock.
+    const joins = () =>
+      eventually(300, () => runOn("w4", "grep -qx -e '-- join' /var/log/ha-kubernetes/apply.log"));
+    assert(
+      await disturbedUp(joins, ({ child }) => child.kill("SIGKILL")),
+      "up ended before w4 began to join",
+    );
     const { steps } = await up();
     const commands = steps.filter(({ type }) => type.startsWith("command:")).map(({ name }) => name);
     assert(
-      commands.every((name) => name.includes("w4") || /-(check|network|remove)$/.test(name)),
+      commands.every((name) => name.includes("w4") || /-(check|network|remove|rolling-steps)$/.test(name)),
       `commands of other hosts: ${commands.join(", ")}`,
     );
     await eventually(30, async () =>

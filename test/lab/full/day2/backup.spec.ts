@@ -8,11 +8,12 @@ import { REMOTE_FOLDER } from "../../support/remoteStore";
 import { runOn, progress, up } from "../../support/lab";
 import { MEMBERS } from "../../../../lab/hostCommands";
 
+withCluster(EXTERNAL);
+
 for (const store of [REMOTE_BUCKET, REMOTE_FOLDER])
   describe(`the backup of etcd, with ${store.kind} as its remote store`, () => {
     let secrets: Record<string, string> = {};
     let first = "";
-    withCluster(EXTERNAL);
     beforeWithoutTimeout(async () => {
       secrets = await store.configure();
       await up();

@@ -2,6 +2,7 @@ import { strict as assert } from "node:assert";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { beforeWithoutTimeout, EXTERNAL, withCluster } from "../../support/cluster";
+import { withoutBackupTimers } from "../../support/etcdBackup";
 import { REMOTE_FOLDER } from "../../support/remoteStore";
 import { ha } from "../../support/ha";
 import { kubectl, NODES, readyNodes, waitForNodes } from "../../support/kubectl";
@@ -30,6 +31,9 @@ describe("`ha restore`", function () {
   beforeWithoutTimeout(async () => {
     await REMOTE_FOLDER.configure();
     await up();
+  });
+  withoutBackupTimers();
+  before(async () => {
     await createConfigMap("note-first");
     name = await runOn("e2", "ha-kubernetes-etcd-backup take");
     file = join(lab.dir, "snapshot.db");
