@@ -4,6 +4,7 @@ import { until } from "../../components/host/retry";
 import type { Kube } from "../../components/observe/kube";
 import { conditionOf, type ApiObject, type PodObject } from "../../components/observe/objects";
 import { CHECK_IMAGE } from "../../components/spec/artifacts";
+import { dontRetain, dontRetainVolumeOf } from "../../components/steps/testVolumes";
 import type { Fault } from "./faults";
 
 const MANAGED_BY = "app.kubernetes.io/managed-by";
@@ -50,9 +51,11 @@ export async function createObjects(
     await kube.create(`/apis/apps/v1/namespaces/${namespace}/deployments`, deployment(app, fault));
 
   let pods: DrillPod[] = [];
+  // Early, as a host deletes the namespace of a drill that was killed.
+  let retains = fault.pod === "volume";
   const ready = async (): Promise<boolean> => {
     pods = await kube.list<DrillPod>(`${core}/pods`);
-    if (fault.pod === "volume") await dontRetainVolumes(kube);
+    retains &&= !(await dontRetainVolumeOf(kube, `${core}/persistentvolumeclaims/volume`));
     return pods.filter((pod) => conditionOf(pod, "Ready") === "True").length >= apps.length;
   };
   if (!(await until(seconds, ready)))
@@ -87,7 +90,7 @@ export async function deleteObjects(kube: Kube, seconds: number): Promise<boolea
   return until(seconds, async () => (await left()).length === 0, 1000);
 }
 
-/** A class that retains its volumes would keep those of drills for ever. The name of the claim's namespace outlasts its labels. */
+/** Also those of killed drills. The name of the claim's namespace outlasts its labels. */
 async function dontRetainVolumes(kube: Kube): Promise<void> {
   type Volume = ApiObject & {
     spec: { claimRef?: { namespace: string; name: string }; persistentVolumeReclaimPolicy: string };
@@ -98,7 +101,7 @@ async function dontRetainVolumes(kube: Kube): Promise<void> {
       ofDrill.test(`${spec.claimRef?.namespace}/${spec.claimRef?.name}`) &&
       spec.persistentVolumeReclaimPolicy !== "Delete"
     )
-      await kube.patch(`${VOLUMES}/${metadata.name}`, { spec: { persistentVolumeReclaimPolicy: "Delete" } });
+      await dontRetain(kube, metadata.name);
 }
 
 function deployment(app: "spared" | "hit", { hosts, pod }: Fault): object {

@@ -6,6 +6,7 @@ import { readNodes } from "../../observe/apiObjects";
 import { ageOf, type Dated, type FullPod } from "../../observe/inspectedObjects";
 import { attempt, timeThere, type Inspector } from "../../observe/inspector";
 import { ApiError } from "../../observe/kube";
+import { dontRetainVolumeOf } from "../../steps/testVolumes";
 import type { Expected } from "./expected";
 import type { Finding } from "./findings";
 import { isAnswered, judgeNetwork, judgeProbePods, judgeVolume, type Dial } from "./judgeNetwork";
@@ -49,13 +50,7 @@ export class ProbePods {
   async remove(): Promise<void> {
     const { kube } = this.from;
     const remove = async (): Promise<void> => {
-      const path = `${this.path}/persistentvolumeclaims/volume`;
-      const claim = this.expected.retains
-        ? await kube.get<{ spec: { volumeName?: string } }>(path)
-        : undefined;
-      const spec = { persistentVolumeReclaimPolicy: "Delete" };
-      if (claim?.spec.volumeName)
-        await kube.patch(`/api/v1/persistentvolumes/${claim.spec.volumeName}`, { spec });
+      if (this.expected.retains) await dontRetainVolumeOf(kube, `${this.path}/persistentvolumeclaims/volume`);
       await kube.delete(this.path);
     };
     if (this.nodes.length > 0) await attempt(retry(10, remove, 1000, this.clock));

@@ -9,7 +9,7 @@ import { reconcile } from "./controllers";
 import { joinEtcd } from "./hostScripts";
 import { ModelObserver } from "./observer";
 import type { Process } from "./process";
-import type { Stack } from "./up";
+import type { Stack } from "./state";
 import { active, copyOf, minor, type Entry, type Objects, type World } from "./world";
 
 /** ha/shared/presentAccess.ts */

@@ -4,7 +4,8 @@ import { hostsOfHa, reboot, restore } from "./commands";
 import { follow, refusalsIn } from "./operator";
 import { Process, type Interruption } from "./process";
 import type { Site } from "./site";
-import { copyOfStack, up, type Selection } from "./up";
+import { copyOfStack } from "./state";
+import { up, type Selection } from "./up";
 import { active, type Entry } from "./world";
 
 export const EDITS = [

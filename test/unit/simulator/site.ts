@@ -1,7 +1,7 @@
 /** A cluster with its operator's stack, and the edits of its config. */
 import type { Role } from "../../../components/spec/types";
 import { reconcile } from "./controllers";
-import { builtState, copyOfStack, type Stack } from "./up";
+import { builtState, copyOfStack, type Stack } from "./state";
 import { active, differing, minor, World, type App, type Entry, type Settings } from "./world";
 
 const VERSIONS = ["1.35.8", "1.36.4", "1.36.5", "1.37.2", "3.6.11", "3.6.12", "3.7.1"];

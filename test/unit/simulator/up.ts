@@ -1,9 +1,8 @@
 /** `pulumi up` around the real planner and runner: stack/clusterFromConfig.ts, clusterHosts.ts and resources/change. */
-import { announcementOf, rolesToSurvey, type Announcement } from "../../../components/plan/announcement";
+import { announcementOf, rolesToSurvey } from "../../../components/plan/announcement";
 import type { Edit } from "../../../components/plan/expected";
 import { refusalText } from "../../../components/plan/plan";
 import { isNode, namesIn, type Wanted } from "../../../components/plan/wanted";
-import type { Role } from "../../../components/spec/types";
 import {
   guardReset,
   lookAhead,
@@ -16,57 +15,15 @@ import { ModelCluster, PUT_BACK } from "./cluster";
 import { applyEtcd, applyNode, wipe } from "./hostScripts";
 import { login, ModelObserver } from "./observer";
 import type { Process } from "./process";
+import { declared, inputsOf, saveIds, storedIn, type Stack } from "./state";
 import { active, minor, READS, type Config, type Entry, type Settings, type World } from "./world";
 
 const ROLES = ["etcd", "master", "worker"] as const;
-
-/** Pulumi's state. */
-export interface State {
-  /** Of the last complete `up`. */
-  outputs: Config;
-  /** By name: the host of a phase `stage`, whose deletion wipes it unless it is lost, and the inputs with which each phase last succeeded. */
-  hosts: Record<string, { readonly host: Entry; readonly staged: string; readonly applied?: string }>;
-  /** The keepers of the ids, by role of the rolling change and by phase of the removal. */
-  keepers: Record<string, string>;
-  /** Those whose id is newer than the last success of their hook. */
-  due: readonly string[];
-  /** The hosts in the command line with which each phase of the removal last succeeded. */
-  removals: Record<string, Wanted["known"]>;
-}
-
-/** An operator's copy of config and state. */
-export interface Stack {
-  config: Config;
-  state: State;
-}
 
 /** `--target` or `--exclude` of one host's resources. */
 export interface Selection {
   readonly flag: "target" | "exclude";
   readonly name: string;
-}
-
-export function copyOfStack({ config, state }: Stack): Stack {
-  const { hosts, keepers, removals } = state;
-  return {
-    config,
-    state: { ...state, hosts: { ...hosts }, keepers: { ...keepers }, removals: { ...removals } },
-  };
-}
-
-/** The state after a first build. */
-export function builtState(world: World, config: Config): State {
-  const resources = config.hosts.map((host) => {
-    const inputs = inputsOf(host, config.settings);
-    return [host.name, { host, staged: inputs, applied: inputs }] as const;
-  });
-  return {
-    outputs: config,
-    hosts: Object.fromEntries(resources),
-    keepers: keepersOf(config),
-    due: [],
-    removals: { remove: declared(world, config, "remove") },
-  };
 }
 
 /** stack/preview.ts */
@@ -204,59 +161,6 @@ function checkAgainstRecord(now: Settings, before: Settings) {
         `${now[program]} skips a minor version, as the cluster runs ${before[program]}. Next: one minor version with each pulumi up`,
       );
   }
-}
-
-/** The script of a role has all the settings that its hosts read. */
-function scriptOf(role: Role, settings: Settings) {
-  if (role === "master") return `${READS.node(settings)} ${READS.etcd(settings)} ${settings.apiFlag}`;
-  return role === "etcd" ? READS.etcd(settings) : READS.node(settings);
-}
-
-function inputsOf({ role, ssh }: Entry, settings: Settings) {
-  return `${ssh.hostKey} ${scriptOf(role, settings)}`;
-}
-
-function keepersOf(config: Config) {
-  const { hosts, settings } = config;
-  const machines = active(config).flatMap(({ role, ssh }) => (role === "master" ? ssh.hostKey : []));
-  const listed = hosts.map(({ name, lost = false }) => `${name} ${lost}`).join();
-  return {
-    etcd: scriptOf("etcd", settings),
-    master: `${scriptOf("master", settings)} ${machines.toSorted().join()}`,
-    worker: scriptOf("worker", settings),
-    remove_lost: listed,
-    remove: listed,
-  };
-}
-
-function saveIds({ config, state }: Stack, announced: Announcement) {
-  const keepers = keepersOf(config);
-  const changed = Object.entries(keepers).flatMap(([id, keeper]) => (state.keepers[id] === keeper ? [] : id));
-  const due = [
-    ...state.due,
-    ...changed,
-    ...(announced.hosts ? ["remove_lost", "remove"] : []),
-    ...(announced.restarts.length > 0 ? ["work"] : []),
-  ];
-  state.due = due.filter(
-    (id) => id.startsWith("remove") || id === "work" || config.hosts.some(({ role }) => role === id),
-  );
-  state.keepers = keepers;
-}
-
-/** What hostsOfRemoval reads from a phase's command line. */
-function declared(world: World, config: Config, phase: string) {
-  const hosts = active(config);
-  return [
-    ...(phase === "remove" ? hosts.filter(isNode).map(({ name }) => ({ name })) : []),
-    ...hosts.filter(({ role }) => role === world.etcdRole).map(({ address }) => ({ address })),
-  ];
-}
-
-/** The engine answers with the state as it was when the run began. */
-function storedIn(state: State) {
-  const hosts = Object.values(state.hosts).map(({ host: { name, address } }) => ({ name, address }));
-  return () => Promise.resolve(hosts);
 }
 
 async function stage(process: Process, { config, state }: Stack, host: Entry) {
