@@ -73,7 +73,7 @@ async function writePrograms(): Promise<string> {
     ssh: `exec /usr/bin/ssh -F ${folder}/ssh_config "$@"`,
     // Without this folder in PATH, as `ha` has to call pulumi itself, not the script below.
     // Code 1 of `ha health` means warnings: the lab has no remote store for backups.
-    ha: `PATH=\${PATH#*:} ${process.execPath} --import tsx ${lab.root}/ha/main.ts --stack ${STACK} "$@" || [ "$1 $?" = "health 1" ]`,
+    ha: `PATH=\${PATH#*:} ${process.execPath} --import tsx ${lab.root}/ha/main.ts --stack ${STACK} --config-file ${engine.configFile} "$@" || [ "$1 $?" = "health 1" ]`,
     // --yes, because there is no terminal for a question; `pulumi preview` asks none, and does not know it.
     pulumi: `[ "$1" = preview ] || set -- "$@" --yes --skip-preview
 exec ${pulumi} "$@" --stack ${STACK} --config-file ${engine.configFile} --non-interactive`,
