@@ -2,9 +2,11 @@
 import { strict as assert } from "node:assert";
 import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
+import type { Cause } from "../../../../ha/health/causes";
 import type { Engine } from "../../../../lab/engine";
 import type { EventFollower } from "../../../../lab/events";
-import { run } from "../../../../lab/run";
+import { haCommand } from "../../../../lab/hostCommands";
+import { outcomeOf, run } from "../../../../lab/run";
 import { pulumiUp } from "../../../../lab/up";
 import {
   beforeWithoutTimeout,
@@ -13,7 +15,6 @@ import {
   newHosts,
   removeAll,
 } from "../../support/cluster";
-import { health } from "../../support/ha";
 import { kubectl } from "../../support/kubectl";
 import { editConfig, failingUp, lab, progress, runOn, saveKubeconfig } from "../../support/lab";
 import { engineWithMachines } from "../../support/machines";
@@ -31,7 +32,6 @@ const NAMES: Record<string, string> = {
 
 describe("a company's names and logins", () => {
   const agent = new Agent();
-  const agentBefore = process.env["SSH_AUTH_SOCK"];
   const key = join(lab.dir, "ssh", "id_ed25519");
   let engine: Engine;
   const up = (): Promise<EventFollower> => pulumiUp(lab, engine, progress);
@@ -44,7 +44,6 @@ describe("a company's names and logins", () => {
     await run("ssh-keygen", ["-q", "-s", key, "-I", "test", "-n", USER, `${key}.pub`]);
     await agent.start();
     await rm(`${key}-cert.pub`);
-    process.env["SSH_AUTH_SOCK"] = agent.socket;
     const setUp = `set -e; useradd --badname -m -s /bin/bash ${USER}
       echo '"${USER}" ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/john
       echo '${(await readFile(`${key}.pub`, "utf8")).trim()}' >/etc/ssh/ca.pub
@@ -59,8 +58,6 @@ describe("a company's names and logins", () => {
     engine = await engineWithMachines(agent);
   });
   after(async () => {
-    if (agentBefore === undefined) delete process.env["SSH_AUTH_SOCK"];
-    else process.env["SSH_AUTH_SOCK"] = agentBefore;
     await agent.stop();
     await removeAll();
   });
@@ -99,8 +96,12 @@ describe("a company's names and logins", () => {
 
   it("are healthy for ha, also with a greeting", async () => {
     await greet("m1");
-    const { findings } = await health();
+    const { command, args, options } = await haCommand(lab, "health", "--json");
+    // Only this engine's environment has the agent.
+    const { stdout, stderr } = await outcomeOf(command, args, { ...options, env: engine.env });
     await runOn("m1", `sed -i 1d /home/${USER}/.bashrc`);
+    assert.notEqual(stdout, "", stderr);
+    const { findings } = JSON.parse(stdout) as { findings: Cause[] };
     assert.deepEqual(
       findings.filter(({ verdict }) => verdict === "fail"),
       [],

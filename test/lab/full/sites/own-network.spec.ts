@@ -5,7 +5,7 @@ import type { EventFollower } from "../../../../lab/events";
 import * as hosts from "../../../../lab/hosts/hosts";
 import { operate, pulumiUp, readState } from "../../../../lab/up";
 import { assertChecksPassed } from "../../support/checks";
-import { MASTERS, STACKED, withNewHosts } from "../../support/cluster";
+import { MASTERS, removeAll, STACKED, withNewHosts } from "../../support/cluster";
 import { ha, health } from "../../support/ha";
 import { assertWiped } from "../../support/hostAssertions";
 import { nodeNames, readyNodes } from "../../support/kubectl";
@@ -21,6 +21,7 @@ describe("the site own-network.yaml, behind an external load balancer, whose pro
   const up = (): Promise<EventFollower> => pulumiUp(lab, engine, progress);
 
   withNewHosts({ ...STACKED, loadBalancers: 1 });
+  after(removeAll);
 
   before(async () => {
     const root = join(lab.root, "test/lab/support/ownNetwork");

@@ -5,7 +5,7 @@ import { serveOidcIssuer, type OidcIssuer } from "../../../../lab/site/oidcIssue
 import { serveRouter, type Router } from "../../../../lab/site/router";
 import type { Config } from "../../../../lab/stackConfig";
 import { assertChecksPassed } from "../../support/checks";
-import { COMPACT_WITH_WORKER, MASTERS, withNewHosts } from "../../support/cluster";
+import { COMPACT_WITH_WORKER, MASTERS, removeAll, withNewHosts } from "../../support/cluster";
 import { health } from "../../support/ha";
 import { kubectl, kubectlOnM1 } from "../../support/kubectl";
 import { editConfig, failingUp, lab, runOn, saveKubeconfig, up } from "../../support/lab";
@@ -63,6 +63,7 @@ describe("a cluster with a site's own settings", () => {
     issuer.token({ aud: "kubernetes", sub: "jane", groups: ["admins"], ...more });
 
   withNewHosts(COMPACT_WITH_WORKER);
+  after(removeAll);
 
   before(async () => {
     [issuer, router] = [await serveOidcIssuer(lab), await serveRouter(lab, NODES_ASN)];
