@@ -10,7 +10,7 @@ import { eventually, scaled } from "../../support/timeouts";
 
 /** Makes `up` renew the certificates of Pulumi although they are new. */
 const RENEW_EARLY = {
-  file: "components/resources/pki/certificates.ts",
+  file: "components/resources/pki/validity.ts",
   from: "earlyRenewalHours: 180 * 24",
   to: "earlyRenewalHours: 3 * 365 * 24",
 };

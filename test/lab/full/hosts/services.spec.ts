@@ -54,7 +54,7 @@ describe("an exchange of hosts in a cluster with monitoring and samples", () => 
     await sleep(5000);
     await upWithoutLostRequests();
     const pods = (await health()).findings.find(({ check }) => check === "system-pods");
-    assert.match(JSON.stringify(pods), /warn.*too few workers .*alertmanager.*web-app/);
+    assert.match(JSON.stringify(pods), /warn.*too few workers .*web-app.*alertmanager/);
   });
 
   it("loses no request to a sample, and leaves no scrape target behind", async () => {
