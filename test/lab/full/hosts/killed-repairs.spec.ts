@@ -2,7 +2,7 @@ import * as hosts from "../../../../lab/hosts/hosts";
 import { hostsOf, WITH_SPARES, type Shape } from "../../../../lab/labHosts";
 import { withSampleCluster } from "../../support/clients";
 import { EXTERNAL, STACKED } from "../../support/cluster";
-import { disturbAndFinish } from "../../support/disturbedChange";
+import { disturbAndFinish, joinOf } from "../../support/disturbedChange";
 import { assertHosts } from "../../support/hostAssertions";
 import { addHost, setLost } from "../../support/hostLines";
 import { SEED } from "../../support/killPoints";
@@ -27,9 +27,9 @@ for (const { shape, reinstalled, replacements } of TOPOLOGIES)
 
     async function repair(dead: string, joins: string): Promise<void> {
       const seed = `${SEED}/${dead}`;
-      // A member of etcd or a load balancer is built within seconds. A node takes longer.
-      const seconds = /^[mw]/.test(dead) ? 40 : 12;
-      total += await disturbAndFinish({ seed, changing: [dead, joins], victims: [joins], seconds });
+      const { stage, apply, seconds } = joinOf(joins);
+      const steps = [stage, apply, apply] as const;
+      total += await disturbAndFinish({ seed, changing: [dead, joins], victims: [joins], steps, seconds });
       inConfig.delete(dead);
       await assertHosts(inConfig.add(joins));
     }

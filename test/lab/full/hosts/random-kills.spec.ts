@@ -1,8 +1,7 @@
-import { strict as assert } from "node:assert";
 import { hostsOf, WITH_SPARES } from "../../../../lab/labHosts";
 import { withSampleCluster } from "../../support/clients";
 import { EXTERNAL, STACKED } from "../../support/cluster";
-import { disturbAndFinish } from "../../support/disturbedChange";
+import { disturbAndFinish, joinOf } from "../../support/disturbedChange";
 import { assertHosts, assertWiped } from "../../support/hostAssertions";
 import { addHost, deleteLines, restoreLines } from "../../support/hostLines";
 import { random, SEED } from "../../support/killPoints";
@@ -30,21 +29,11 @@ const TOPOLOGIES = [
   },
 ] as const;
 
-/** By the first letter of a host's name: the prefix of its steps, and the seconds that its join takes even on a fast machine. */
-const ROLES: Record<string, { prefix: string; seconds: number }> = {
-  e: { prefix: "lab-etcd", seconds: 10 },
-  m: { prefix: "lab-master", seconds: 30 },
-  w: { prefix: "lab-worker", seconds: 20 },
-  l: { prefix: "lab-lb", seconds: 2 },
-};
-
 /** Spreads the disturbances over the join and the removal, however fast the machine is. */
 function timing(joins: string, seed: string) {
-  const role = ROLES[joins.charAt(0)];
-  assert(role, `${joins} has no known role`);
-  const join = `${role.prefix}-${joins}-stage`;
+  const { stage, seconds } = joinOf(joins);
   const removal = "lab-removal-master-remove";
-  return { steps: [join, random(seed) < 0.5 ? join : removal, removal] as const, seconds: role.seconds };
+  return { steps: [stage, random(seed) < 0.5 ? stage : removal, removal] as const, seconds };
 }
 
 for (const { shape, pairs } of TOPOLOGIES)
