@@ -78,7 +78,15 @@ export class HaCluster extends pulumi.ComponentResource {
     const scrapeTargets = [etcd, loadBalancers, network].flatMap((part) => part.scrapeTargets);
     const services = clusterServices(
       name,
-      { cluster, secrets, cephChart, nfsChart, scrapeTargets, after: networkCheck.ready },
+      {
+        cluster,
+        secrets,
+        cephChart,
+        nfsChart,
+        scrapeTargets,
+        earlierBackupPassword: args.earlierBackupPassword,
+        after: networkCheck.ready,
+      },
       inCluster,
     );
     // From a new cluster no host can leave, so its checks need not wait for that.

@@ -32,6 +32,8 @@ export interface HaClusterArgs {
   keyGenerations?: Generations | undefined;
   /** What `clusterFromConfig` has seen of a rotation; by default its stages run only after a counter was raised. */
   rotationSeen?: RotationSeen | undefined;
+  /** The output `backupRepositoryPassword` of the last `up`, which is kept in place of a generated one. */
+  earlierBackupPassword?: pulumi.Input<string> | undefined;
   /** Values of the secret config keys that the cluster's config names (`secretNames`), by key. */
   secrets?: NamedSecrets;
   /** What `clusterFromConfig` has seen of the running cluster, and listed; by default steps run only after an edit. */

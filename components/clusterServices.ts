@@ -25,6 +25,7 @@ export interface ClusterServicesArgs {
   readonly secrets: NamedSecrets | undefined;
   readonly cephChart: ChartFile | undefined;
   readonly nfsChart: ChartFile | undefined;
+  readonly earlierBackupPassword?: pulumi.Input<string> | undefined;
   /** Scrape targets of the hosts and the pod network. */
   readonly scrapeTargets: readonly ScrapeTarget[];
   /** Resources to wait for: nodes and the pod network. */
@@ -44,7 +45,7 @@ export interface ClusterServices {
 /** Installs the services that are enabled in a cluster's config: storage, MetalLB, monitoring, logs, backup and samples. */
 export function clusterServices(
   name: string,
-  { cluster, secrets, cephChart, nfsChart, scrapeTargets, after }: ClusterServicesArgs,
+  { cluster, secrets, cephChart, nfsChart, scrapeTargets, earlierBackupPassword, after }: ClusterServicesArgs,
   opts: pulumi.ComponentResourceOptions,
 ): ClusterServices {
   const { monitoring, logs, backup, samples, hosts, endpoint, network } = cluster;
@@ -108,7 +109,12 @@ export function clusterServices(
     backup &&
     new WorkloadBackup(
       `${name}-backup`,
-      { ...common, backup: { ...backup, excludedNamespaces }, cluster: egress },
+      {
+        ...common,
+        backup: { ...backup, excludedNamespaces },
+        cluster: egress,
+        earlierPassword: earlierBackupPassword,
+      },
       opts,
     );
   const samplesStack = anySample(samples)

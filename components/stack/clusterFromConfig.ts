@@ -65,7 +65,7 @@ export async function clusterFromConfig(
 ): Promise<StackCluster> {
   await requirePrerequisites();
   const config = new StackConfig();
-  const { builtWith: before, access, release } = await earlierRun();
+  const { builtWith: before, access, release, backupPassword } = await earlierRun();
   const ownCas = {
     clusterCa: config.ownCa("clusterCa", !before),
     frontProxyCa: config.ownCa("frontProxyCa", !before),
@@ -97,6 +97,7 @@ export async function clusterFromConfig(
       privateKey,
       announced,
       rotationSeen,
+      earlierBackupPassword: backupPassword,
       ...(adopted && withKeysStillUsed(spec, adopted, (await valueOf(adopted))?.generations)),
       ...Object.fromEntries(Object.entries(ownCas).filter(([, ca]) => ca !== undefined)),
       secrets: config.secrets(spec),
@@ -105,7 +106,9 @@ export async function clusterFromConfig(
   );
   // Only here, as the connections take up to ten seconds, in which Pulumi works already.
   await Promise.all([warned, newHosts.run(cluster.clusterId, privateKey)]);
-  const { kubeconfig, endpoint, statsPassword, grafanaPassword, backupRepositoryPassword } = cluster;
+  const { kubeconfig, endpoint, statsPassword, grafanaPassword } = cluster;
+  // The backups stay in the bucket when `backup` leaves the config, and nothing else has their password.
+  const backupRepositoryPassword = cluster.backupRepositoryPassword ?? backupPassword;
   /** An output that describes the cluster. It changes only after the checks have passed, and stays as it was if the run has left out a step. */
   const recorded = <T>(now: pulumi.Output<T>, earlier: T | undefined): pulumi.Output<T> =>
     pulumi.runtime.isDryRun()
@@ -127,17 +130,25 @@ export async function clusterFromConfig(
 }
 
 /** Record and hosts of this stack's cluster; undefined before its first complete `up`. */
-async function earlierRun(): Promise<{ builtWith?: BuiltWith; access?: Access; release?: string }> {
+async function earlierRun(): Promise<{
+  builtWith?: BuiltWith;
+  access?: Access;
+  release?: string;
+  backupPassword?: pulumi.Output<string>;
+}> {
   const stack = new pulumi.StackReference(ownStack());
   const output = async (key: string): Promise<unknown> => {
     const details: { value?: unknown; secretValue?: unknown } = await stack.getOutputDetails(key);
     return details.value ?? details.secretValue;
   };
-  const [record, access, release] = await Promise.all(["builtWith", "access", "release"].map(output));
+  const [record, access, release, password] = await Promise.all(
+    ["builtWith", "access", "release", "backupRepositoryPassword"].map(output),
+  );
   return {
     builtWith: record as BuiltWith | undefined,
     access: access as Access | undefined,
     release: release as string | undefined,
+    backupPassword: typeof password === "string" ? pulumi.secret(password) : undefined,
   };
 }
 

@@ -1,61 +1,16 @@
 import assert from "node:assert/strict";
 import { createPublicKey, generateKeyPairSync } from "node:crypto";
-import { createRequire } from "node:module";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { CANARY, record, type StackOutputs } from "./support/engine";
-import {
-  builtWith as recordOf,
-  parseCluster,
-  readRecord,
-  RELEASE,
-  type Access,
-  type ClusterKeys,
-} from "../../components";
+import { builtWith as recordOf, parseCluster, readRecord, RELEASE, type ClusterKeys } from "../../components";
 import { testCa } from "../unit/loadbalancer/certificates";
 import { need } from "../unit/support/programs";
-import { written, type StackName, type Written } from "./support/stacks";
+import { program, runIndex } from "./support/program";
+import { written, type Written } from "./support/stacks";
 import { inClear, secretIn, text } from "./support/wire";
-
-const load = createRequire(__filename);
-const PROGRAM = join(__dirname, "..", "..", "index.ts");
-
-interface Exports {
-  kubeconfig: pulumi.Output<string>;
-  endpoint: pulumi.Output<string>;
-  statsPassword: pulumi.Output<string | undefined>;
-  release: pulumi.Output<string>;
-  access: pulumi.Output<Access>;
-  builtWith: pulumi.Output<Record<string, string>>;
-}
-
-/** Runs index.ts for an example, by default as a preview, on a machine without charts. Returns its resources and exports. */
-async function program(
-  stack: StackName,
-  change?: (config: Written) => void,
-  secrets: Record<string, string> = {},
-  before: StackOutputs = {},
-  preview = true,
-) {
-  const set = { cluster: JSON.stringify(written(stack, change)), ...secrets };
-  pulumi.runtime.setAllConfig(
-    Object.fromEntries(Object.entries(set).map(([key, value]) => [`ha-kubernetes:${key}`, value])),
-    Object.keys(secrets).map((key) => `ha-kubernetes:${key}`),
-  );
-  let exports: Exports | undefined;
-  const run = await record(
-    async () => {
-      Reflect.deleteProperty(load.cache, PROGRAM);
-      exports = await (load(PROGRAM) as () => Promise<Exports>)();
-    },
-    preview,
-    before,
-  );
-  assert.ok(exports);
-  return { run, exports };
-}
 
 describe("program of a stack", () => {
   // In an empty folder, as the project's may have fetched charts.
@@ -69,10 +24,7 @@ describe("program of a stack", () => {
 
   it("advises ha init for a stack without a cluster", async () => {
     pulumi.runtime.setAllConfig({});
-    await assert.rejects(
-      record(() => (load(PROGRAM) as () => Promise<Exports>)(), true),
-      /no key ha-kubernetes:cluster.* ha init /,
-    );
+    await assert.rejects(record(runIndex, true), /no key ha-kubernetes:cluster.* ha init /);
   });
 
   it("builds one cluster with the name in the config, and exports its endpoint and credentials", async () => {

@@ -1,5 +1,5 @@
 import * as kubernetes from "@pulumi/kubernetes";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import { namedSecret, type NamedSecrets } from "../../objects/secrets";
 import type { BackupSpec } from "../../spec/types";
@@ -11,18 +11,24 @@ import { BACKUP_NAMESPACE } from "../../spec/wellKnown";
  */
 export function repositoryPassword(
   name: string,
-  { repositoryPasswordSecret: given }: BackupSpec,
-  secrets: NamedSecrets | undefined,
+  {
+    backup: { repositoryPasswordSecret: given },
+    secrets,
+    earlierPassword,
+  }: { backup: BackupSpec; secrets?: NamedSecrets; earlierPassword?: pulumi.Input<string> | undefined },
   opts: pulumi.CustomResourceOptions,
 ): { value: pulumi.Output<string>; secret: pulumi.Resource } {
+  const generated = (): pulumi.Output<string> => {
+    const options = { parent: opts.parent };
+    const { result } = new random.RandomPassword(
+      `${name}-repository`,
+      { length: 32, special: false },
+      options,
+    );
+    return earlierPassword === undefined ? result : pulumi.secret(earlierPassword);
+  };
   const value =
-    given === undefined
-      ? new random.RandomPassword(
-          `${name}-repository`,
-          { length: 32, special: false },
-          { parent: opts.parent },
-        ).result
-      : namedSecret(secrets, given, "backup.repositoryPasswordSecret");
+    given === undefined ? generated() : namedSecret(secrets, given, "backup.repositoryPasswordSecret");
   const secret = new kubernetes.core.v1.Secret(
     `${name}-repository`,
     {

@@ -25,6 +25,8 @@ export interface WorkloadBackupArgs {
   cluster?: Pick<ClusterSpec, "proxy" | "trustedCas" | "endpoint" | "network">;
   /** Values of the secret config keys that `backup` and `proxy` name. */
   secrets?: NamedSecrets;
+  /** The password of the copies that the bucket has already, unless `backup` names one; by default a new one is generated. */
+  earlierPassword?: pulumi.Input<string> | undefined;
   /** Whether control plane nodes with the label `node-role.kubernetes.io/worker` count as workers; false by default. */
   controlPlaneWorks?: boolean;
   /** Resources to wait for: nodes on which Velero can run. */
@@ -52,7 +54,7 @@ export class WorkloadBackup extends pulumi.ComponentResource {
     // Velero's parts talk to each other through the API, so metrics are the only ingress.
     allowOnlyMetrics(name, BACKUP_NAMESPACE, METRICS_PORT.containerPort, inNamespace);
     const account = administrator(name, inNamespace);
-    const password = repositoryPassword(name, backup, secrets, inNamespace);
+    const password = repositoryPassword(name, args, inNamespace);
     const kinds = customResources(name, backup, [...account, ...after], child);
     const credentials = s3Credentials(backup.s3, secrets, "backup.s3");
     const location = storageLocation(name, backup.s3, credentials, [kinds], child);

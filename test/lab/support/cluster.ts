@@ -28,9 +28,6 @@ export const TOPOLOGIES = [EXTERNAL, STACKED];
 /** External etcd and all services. */
 export const WITH_SERVICES: Shape = { ...DEFAULT_SHAPE, without: [] };
 
-/** External etcd, with monitoring as the only additional service. */
-export const WITH_MONITORING: Shape = { ...DEFAULT_SHAPE, without: ["logs", "backup", "samples"] };
-
 /** Three hosts with all roles, and all services. */
 export const COMPACT_WITH_SERVICES: Shape = { ...COMPACT_SHAPE, without: [] };
 

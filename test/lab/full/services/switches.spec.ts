@@ -3,9 +3,7 @@ import { assertTargets } from "../../support/prometheus";
 import { WITH_SERVICES, withCluster } from "../../support/cluster";
 import { kubectl } from "../../support/kubectl";
 import type { Config } from "../../../../lab/stackConfig";
-import { serveObjectStore } from "../../../../lab/objectStore";
-import { readState } from "../../../../lab/up";
-import { editConfig, lab, runOn, progress, up } from "../../support/lab";
+import { editConfig, runOn, progress, up } from "../../support/lab";
 import { eventually } from "../../support/timeouts";
 
 /** Uids of the namespace `monitoring` and of the volume claims of its two Prometheus. */
@@ -70,8 +68,6 @@ describe("services of a running cluster", () => {
   it("are removed with their namespaces when they are disabled", async () => {
     await upWith({ backup: undefined, samples: undefined });
     assert.deepEqual(await namespaces(), ["local-path-storage", "monitoring"]);
-    // The password of the volumes' copies went with the backup, so later backups need an empty bucket.
-    await serveObjectStore(lab, (await readState(lab))!.tools.objectStore!, true);
     await upWith({ monitoring: { enabled: false, metricsServer: false } });
     assert.deepEqual(await namespaces(), ["local-path-storage"]);
   });
