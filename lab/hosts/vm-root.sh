@@ -5,8 +5,8 @@ packages=(
   curl openssl tar iproute2 ufw
 )
 machine_packages=(mmdebstrap debian-archive-keyring iproute2 openssh-client procps util-linux qemu-system-x86 e2fsprogs)
-# What `pulumi up` installs by apt. The lab serves them, with their dependencies, from this directory of the root.
-served=(conntrack iptables ipset socat jq haproxy keepalived nftables prometheus-node-exporter zstd restic openssh-client)
+# What `pulumi up` installs by apt, and what a lab inside of such a host needs. The lab serves them, with their dependencies, from this directory of the root.
+served=(conntrack iptables ipset socat jq haproxy keepalived nftables prometheus-node-exporter zstd restic openssh-client systemd-container)
 mirror=var/cache/lab-mirror
 
 customize() {
