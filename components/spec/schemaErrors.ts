@@ -145,7 +145,6 @@ const KINDS: Partial<Record<string, string>> = {
 };
 
 function kindOf(value: unknown, expected: string): string {
-  if (Array.isArray(value)) return "a list";
   if (typeof value === "number") return expected === "int" ? "a fraction" : "a number";
   return typeof value === "boolean" ? "a boolean" : (KINDS[typeof value] ?? typeof value);
 }
@@ -157,7 +156,9 @@ function round(value: number, step: number): number {
 
 function wrongType(schema: z.ZodObject, path: Path, expected: string, value: unknown): ValueError {
   const needed = KINDS[expected] ?? expected;
-  const message = `is ${kindOf(value, expected)} where ${needed} is needed`;
+  // A list and a group of keys are shown by their kind already.
+  const kind = typeof value === "object" && value !== null ? "written" : kindOf(value, expected);
+  const message = `is ${kind} where ${needed} is needed`;
   if (expected === "string" && typeof value === "number")
     return { message, cure: cureNumber(schema, path, String(value)) };
   const unit = unitOf(String(path.at(-1)));

@@ -18,6 +18,7 @@ import { asAdopted, builtWith, readRecord, type BuiltWith } from "../spec/record
 import type { ClusterSpec } from "../spec/types";
 import { firstVersions } from "./firstVersions";
 import { PendingValues } from "./pendingValues";
+import { withPlainStacks } from "./plainStacks";
 import { previewPlan, runningImages } from "./preview";
 import { runningVersion } from "./runningVersion";
 import { previewRotation } from "./rotationPreview";
@@ -88,21 +89,20 @@ export async function clusterFromConfig(
   const rotationSeen = spec.rotation && access && (await previewRotation(spec, access.hosts, privateKey));
   const warned = access && warnOfUnreachableHosts(spec, access.hosts, privateKey);
   const newHosts = new NewHostsCheck(spec, access?.hosts);
-  const cluster = new HaCluster(
-    spec.name,
-    {
-      ...config.charts(spec.versions),
-      ...charts,
-      cluster: spec,
-      privateKey,
-      announced,
-      rotationSeen,
-      earlierBackupPassword: backupPassword,
-      ...(adopted && withKeysStillUsed(spec, adopted, (await valueOf(adopted))?.generations)),
-      ...Object.fromEntries(Object.entries(ownCas).filter(([, ca]) => ca !== undefined)),
-      secrets: config.secrets(spec),
-    },
-    newHosts.holding(pending.ordering(opts)),
+  const args = {
+    ...config.charts(spec.versions),
+    ...charts,
+    cluster: spec,
+    privateKey,
+    announced,
+    rotationSeen,
+    earlierBackupPassword: backupPassword,
+    ...(adopted && withKeysStillUsed(spec, adopted, (await valueOf(adopted))?.generations)),
+    ...Object.fromEntries(Object.entries(ownCas).filter(([, ca]) => ca !== undefined)),
+    secrets: config.secrets(spec),
+  };
+  const cluster = withPlainStacks(
+    () => new HaCluster(spec.name, args, newHosts.holding(pending.ordering(opts))),
   );
   // Only here, as the connections take up to ten seconds, in which Pulumi works already.
   await Promise.all([warned, newHosts.run(cluster.clusterId, privateKey)]);

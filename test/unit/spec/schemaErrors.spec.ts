@@ -54,6 +54,14 @@ const CASES: Case[] = [
     ],
   ],
   [
+    "a group of keys for a switch",
+    () => goodConfig({ samples: { webApp: {} } }),
+    [
+      "samples.webApp: a group of keys is written where true or false is needed",
+      "fix: write true or false, or delete the key",
+    ],
+  ],
+  [
     "an unknown key that is near a known one",
     () => goodConfig({ netwrk: {} }),
     ["netwrk: a group of keys is under an unknown key", "fix: did you mean network?"],
