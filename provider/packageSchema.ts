@@ -36,7 +36,7 @@ const opaque = (description: string): Property => ({ $ref: "pulumi.json#/Any", d
 const PASSWORDS = {
   grafanaPassword: text("Password of Grafana's user `admin`; secret, absent without Grafana."),
   backupRepositoryPassword: text(
-    "Password that encrypts the backups of volumes; secret, absent without backup.",
+    "Password that encrypts the backups of volumes; secret, absent unless the backup is on or has been.",
   ),
 };
 

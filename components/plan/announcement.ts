@@ -13,7 +13,7 @@ export interface Announcement {
   /** Roles of the hosts that were seen to have restarts left. */
   readonly restarts: readonly Role[];
   /** Workers that have joined, or will, since the last complete `up`. They get their settings from the cluster, where a restore may have left old ones. */
-  readonly newWorkers: readonly string[];
+  readonly newWorkers?: readonly string[];
   /** Whether hosts were seen that have to leave, or to be put in service again. */
   readonly hosts: boolean;
 }

@@ -49,7 +49,7 @@ export function whyNotReset(
 ): string | undefined {
   const refusal = (reason: string, down: readonly string[]): string =>
     `the join of ${name} was interrupted, and the next attempt resets that node first, but ${reason}. ` +
-    `Safe order: leave ${name} on, first start ${down.join(", ")}, then run pulumi up again. ` +
+    `Safe order: leave ${name} on, first start ${down.join(", ") || "the other control plane nodes"}, then run pulumi up again. ` +
     "A host that is permanently lost needs `lost: true` in its entry";
   const member = members.find((one) => one.name === name && one.healthy);
   if (member && whyNotRemoved(member, members) !== undefined)
@@ -58,6 +58,15 @@ export function whyNotReset(
     namesIn(apiServers.filter(({ version }) => (version !== undefined) === works)),
   );
   return ready?.join() === name ? refusal("it has the only ready API server", down ?? []) : undefined;
+}
+
+/** Whether another API server is seen to be ready, and all other members of etcd to be healthy. */
+export function othersWork(name: string, { members, apiServers = [] }: Observation): boolean {
+  return (
+    apiServers.some((server) => server.name !== name && server.version !== undefined) &&
+    members !== undefined &&
+    downIn(votersIn(members)).every((down) => down === name)
+  );
 }
 
 /** The members that have a vote. */

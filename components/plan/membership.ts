@@ -42,13 +42,11 @@ export function membershipOf(wanted: Wanted, seen: Observation): Membership {
   );
 
   // A run that did not end has not noted its nodes. Those are somebody else's, until an upgrade would leave their API servers behind.
+  const { kubernetes } = wanted.versions;
+  const upgrades = minorsBetween(seen.notes?.published ?? kubernetes, kubernetes) > 0;
   const leftBehind = namesIn(
     [...nodes.values()].filter(
-      ({ name, controlPlane, kubelet }) =>
-        controlPlane &&
-        !listed.has(name) &&
-        !leaving.includes(name) &&
-        minorsBetween(kubelet, wanted.versions.kubernetes) > 0,
+      ({ name, controlPlane }) => upgrades && controlPlane && !listed.has(name) && !leaving.includes(name),
     ),
   );
 

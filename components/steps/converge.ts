@@ -4,7 +4,7 @@ import { REAL_TIME } from "../host/retry";
 import type { Observation, Observer, Survey } from "../observe/observation";
 import type { Edit } from "../plan/expected";
 import { expectation, forecast, type Forecast } from "../plan/forecast";
-import { whyNotReset } from "../plan/gate";
+import { othersWork, whyNotReset } from "../plan/gate";
 import { unannouncedClaims } from "../plan/hostRefusals";
 import { unhealthyHosts } from "../plan/obstacles";
 import { BASICS, detailsFor, plan, refusalText, type Plan } from "../plan/plan";
@@ -71,11 +71,16 @@ export async function guardReset(run: Run, { hosts }: Wanted, name: string): Pro
   const states = await Promise.all(others.map((host) => cluster.joinState(host.name)));
   // All control plane nodes are being built anew, so none could take over.
   if (states.every((state) => state === "none" || state === "begun")) return;
+  // A busy host fails single checks too. So unless the others are seen to work, it counts if the node was needed at any look.
+  let reason: string | undefined;
   const check = async (): Promise<void> => {
-    const text = whyNotReset(name, await cluster.observe(["members", "apiServers"]));
-    if (text !== undefined) refuse([{ text }]);
+    const seen = await cluster.observe(["members", "apiServers"]);
+    reason = whyNotReset(name, seen) ?? reason;
+    if (!othersWork(name, seen)) throw new Error("the other hosts are not seen to work");
   };
-  await patiently(run, check, Math.min(run.gateSeconds ?? 0, 30));
+  await patiently(run, check, Math.min(run.gateSeconds ?? 0, 30)).catch(() => {
+    if (reason !== undefined) refuse([{ text: reason }]);
+  });
 }
 
 /** Restarts on these hosts what differs from the config that they have staged. */

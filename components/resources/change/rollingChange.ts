@@ -92,7 +92,7 @@ export class RollingChange extends pulumi.ComponentResource {
           workFound: changed.includes("work"),
         },
       );
-      if (roles.length + (announced?.newWorkers.length ?? 0) > 0)
+      if (roles.length + (announced?.newWorkers?.length ?? 0) > 0)
         await lock?.during((held) => this.run(args, roles, held));
     };
     const command = new remote.Command(
@@ -130,7 +130,7 @@ export class RollingChange extends pulumi.ComponentResource {
     const wanted = { ...all, hosts, unbuilt, republish: roles.includes("master") };
     const scripts = Object.fromEntries(groups.map(({ role, script }) => [role, script?.text]));
     const names = namesIn(
-      hosts.filter(({ name, role }) => roles.includes(role) || args.announced?.newWorkers.includes(name)),
+      hosts.filter(({ name, role }) => roles.includes(role) || args.announced?.newWorkers?.includes(name)),
     );
     return withRun(this, { ...args, onlyEtcd: onlyEtcd(groups), scripts, lock }, (run) =>
       restartHosts(run, wanted, names),

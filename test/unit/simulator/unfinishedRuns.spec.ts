@@ -56,6 +56,9 @@ describe("with a state that lacks a control plane node of an unfinished run", ()
     await story.tell("upgrade");
 
     await story.isRefused(/the cluster has m3, which neither this config/);
+
+    await story.tell("take back");
+    assert.match(await story.tell("up"), /=> ok$/);
   });
 });
 

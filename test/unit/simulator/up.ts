@@ -99,17 +99,16 @@ export async function up(process: Process, stack: Stack, selection?: Selection) 
     return;
   }
 
+  const { newWorkers = [] } = announced;
   const roles = rolesToSurvey(ROLES, {
     edited: ROLES.filter((role) => state.due.includes(role)),
     announced: announced.restarts,
     workFound: state.due.includes("work"),
   });
-  if (roles.length + announced.newWorkers.length > 0) {
+  if (roles.length + newWorkers.length > 0) {
     process.lock(hosts);
     const names = namesIn(
-      hosts.filter(
-        ({ name, role }) => roles.some((one) => one === role) || announced.newWorkers.includes(name),
-      ),
+      hosts.filter(({ name, role }) => roles.some((one) => one === role) || newWorkers.includes(name)),
     );
     const goal = { ...wantedOf(world, config), known: announced.known, stored };
     await restartHosts(run, { ...goal, republish: roles.includes("master") }, names);
