@@ -31,8 +31,12 @@ export const WITH_SERVICES: Shape = { ...DEFAULT_SHAPE, without: [] };
 /** Three hosts with all roles, and all services. */
 export const COMPACT_WITH_SERVICES: Shape = { ...COMPACT_SHAPE, without: [] };
 
-/** Brings up a cluster of this shape before the tests of a file. If the lab has it already, that takes seconds. */
-export function withCluster(shape: Shape): void {
+/**
+ * Brings up a cluster of this shape before the tests of a file. If the lab has it already, that takes seconds.
+ *
+ * @param configure changes the config before the `up`, which saves a second one
+ */
+export function withCluster(shape: Shape, configure?: () => Promise<unknown>): void {
   beforeWithoutTimeout(async () => {
     const standing = (await readState(lab))?.shape;
     // A cluster keeps the node of a worker that has left the config, so a smaller cluster needs new hosts.
@@ -51,6 +55,7 @@ export function withCluster(shape: Shape): void {
     )
       await removeAll();
     await prepare(lab, shape, progress);
+    await configure?.();
     await up();
     await saveKubeconfig();
   });

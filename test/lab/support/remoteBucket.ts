@@ -23,7 +23,6 @@ let server: number | undefined;
 
 /** A bucket of an object store whose certificate is signed by a CA of its own. */
 export const REMOTE_BUCKET: RemoteStore = {
-  kind: "a bucket",
   configure: async () => {
     await rm(FOLDER, { recursive: true, force: true });
     await mkdir(join(FOLDER, "data", BUCKET), { recursive: true, mode: 0o700 });
@@ -45,7 +44,6 @@ export const REMOTE_BUCKET: RemoteStore = {
   },
   start,
   runInFolder: (command) => run("bash", ["-c", command], { cwd: join(FOLDER, "data", BUCKET, PREFIX) }),
-  restic: "restic --cacert /etc/ha-kubernetes/backup/ca.crt",
 };
 
 async function start(): Promise<void> {

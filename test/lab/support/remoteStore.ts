@@ -9,8 +9,6 @@ import { editConfig, lab, runOn } from "./lab";
 
 /** A remote store of the lab for copies of etcd's snapshots. */
 export interface RemoteStore {
-  /** Type of the store, for the titles of tests. */
-  readonly kind: string;
   /** Starts the store and writes it into the stack's config; returns its secrets by their config keys. */
   readonly configure: () => Promise<Record<string, string>>;
   readonly stop: () => Promise<unknown>;
@@ -18,25 +16,20 @@ export interface RemoteStore {
   readonly start: () => Promise<unknown>;
   /** Runs a shell command in the folder with restic's repositories. */
   readonly runInFolder: (command: string) => Promise<string>;
-  /** Command by which a host calls restic for this store. */
-  readonly restic: string;
 }
 
 /** A host of the lab that is not part of the cluster and stores the copies. */
 const HOST = { name: "far", address: "192.168.10.41" };
 
 const FOLDER = "/home/ops/copies";
-const SETTINGS = "/etc/ha-kubernetes/backup";
 const PASSWORD = "etcdBackupPassword";
 
 /** A folder on another host, which is reached by ssh. */
 export const REMOTE_FOLDER: RemoteStore = {
-  kind: "a folder on another host",
   configure: configureRemoteFolder,
   stop: () => hosts.stop(lab, HOST.name),
   start: () => hosts.start(lab, HOST.name),
   runInFolder: (command) => runOn(HOST.name, `cd ${FOLDER} && ${command}`),
-  restic: `restic -o "sftp.command=ssh -i ${SETTINGS}/id -o UserKnownHostsFile=${SETTINGS}/known_hosts ops@${HOST.address} -s sftp"`,
 };
 
 /** Boots the host of {@link REMOTE_FOLDER} and writes the store into the stack's config; returns its ssh key and password. */

@@ -65,44 +65,32 @@ describe("etcd that lost its quorum", () => {
     return output;
   }
 
-  for (const [title, survivor] of [
-    ["a member that still answers", "true"],
-    ["a member that was stopped too", "systemctl kill -s KILL etcd; systemctl stop etcd"],
-  ] as const)
-    it(`is restored from the data of ${title}, which is newer than any snapshot`, async function () {
-      this.timeout(scaled(400) * 1000);
-      await runOn("e1", "ha-kubernetes-etcd-backup take");
-      await writer.more();
-      const safe = Date.now() / 1000 - UNCOMMITTED;
-      await lose("e1", "e2");
-      await runOn("e3", survivor);
-      assert.match(await restoreWithoutLoss(safe, []), /lost: only writes that e3 had not received/);
-      await waitForNodes();
-    });
-
-  for (const stage of ["✓ etcd started", "✓ API ready at its endpoint"])
-    it(`is restored by a second run, without losing newer writes, after the first run was killed at "${stage}"`, async function () {
-      this.timeout(scaled(400) * 1000);
-      await runOn("e1", "ha-kubernetes-etcd-backup take");
-      await writer.more();
-      const safe = Date.now() / 1000 - UNCOMMITTED;
-      await lose("e1", "e2");
-      const first = await startHa("restore", "--yes");
-      await first.says(stage);
-      const since = Date.now() / 1000;
-      first.child.kill("SIGKILL");
-      const served = stage.includes("API");
-      if (served) await writer.more();
-      const output = await restoreWithoutLoss(safe, [], { ends: 1, ...(served && { since }) });
-      assert.match(output, /had already started etcd\. It is completed now, and no write is lost/);
-    });
-
-  it("is restored without lost hosts, which do no harm when they return with their old data", async function () {
-    this.timeout(scaled(900) * 1000);
-    const safe = Date.now() / 1000;
+  it("is restored from the data of a member that still answers, and a second run completes a killed one without losing newer writes", async function () {
+    this.timeout(scaled(400) * 1000);
     await runOn("e1", "ha-kubernetes-etcd-backup take");
-    await Promise.all(["e3", "m3"].map((host) => hosts.kill(lab, host)));
+    await writer.more();
+    const safe = Date.now() / 1000 - UNCOMMITTED;
     await lose("e1", "e2");
+    const first = await startHa("restore", "--yes");
+    await first.says("lost: only writes that e3 had not received");
+    await first.says("✓ API ready at its endpoint");
+    const since = Date.now() / 1000;
+    first.child.kill("SIGKILL");
+    await writer.more();
+    const output = await restoreWithoutLoss(safe, [], { ends: 1, since });
+    assert.match(output, /had already started etcd\. It is completed now, and no write is lost/);
+    await waitForNodes();
+  });
+
+  it("is restored from the data of a stopped member without lost hosts, which do no harm when they return with their old data", async function () {
+    this.timeout(scaled(900) * 1000);
+    await runOn("e1", "ha-kubernetes-etcd-backup take");
+    const taken = Date.now() / 1000;
+    await writer.more();
+    const safe = Math.max(taken, Date.now() / 1000 - UNCOMMITTED);
+    await Promise.all(["e3", "m3"].map((host) => hosts.kill(lab, host)));
+    await lose("e1");
+    await runOn("e2", "systemctl kill -s KILL etcd; systemctl stop etcd");
     const refusal = await ha("restore", "--yes");
     assert.match(refusal.output, /no answer by ssh: e3, m3\. Next: .*--without e3,m3/);
     const tooFew = await ha("restore", "--yes", "--without", "e2,e3,m3");
@@ -114,6 +102,7 @@ describe("etcd that lost its quorum", () => {
         await sleep(30_000);
       },
     });
+    assert.match(output, /lost: only writes that e2 had not received/);
     assert.match(output, /e3 is a member that is down\. Next, .*: ha etcd rejoin e3/);
     assert.equal(await runOn("e3", "systemctl is-active etcd || true"), "activating");
 

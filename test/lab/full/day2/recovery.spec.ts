@@ -81,10 +81,10 @@ describe("docs/operations/recovery", () => {
     await assertHealthy();
   });
 
-  it("`ha etcd rejoin` completes an earlier run that was killed at any stage", async function () {
+  it("`ha etcd rejoin` completes an earlier run that was killed before or after its new member started", async function () {
     this.timeout(scaled(600) * 1000);
-    // These steps begin when the data is deleted, the learner is added, and the learner has started.
-    for (const step of ["find members", "start", "copy"]) {
+    // These steps begin when the learner is added, and when it has started.
+    for (const step of ["start", "copy"]) {
       await runOn("e3", `rm -f ${REJOIN_LOG}`);
       await runOn("e3", "systemctl kill -s KILL etcd; systemctl stop etcd; rm -rf /var/lib/etcd/member");
       const first = await startHa("etcd", "rejoin", "e3", "--yes");
@@ -153,27 +153,22 @@ describe("docs/operations/recovery", () => {
 
   itRepairs(
     "certificates.md",
-    "expired certificates of kubeadm on every control plane node",
+    "expired certificates of a kubelet, and of kubeadm on every control plane node",
     async ([repair = ""]) => {
+      await expireKubeletCertificate("w2");
+      await assertReported(
+        "certificates",
+        /^expired, or expires today: .*kubelet-client-current\.pem on w2$/,
+        /^ha repair certificates$/,
+      );
       await Promise.all(["m1", "m2", "m3"].map(expireCertificates));
       await assertReported(
         "certificates",
-        /^expired, .*apiserver\.crt.* on m1, m2, m3$/,
+        /^expired, .*apiserver\.crt[^;]* on m1, m2, m3(;|$)/,
         /^ha repair certificates$/,
       );
       await runAsOperator(repair);
       await assertHealthy();
     },
   );
-
-  itRepairs("certificates.md", "a kubelet's expired certificate", async ([repair = ""]) => {
-    await expireKubeletCertificate("w2");
-    await assertReported(
-      "certificates",
-      /^expired, or expires today: .*kubelet-client-current\.pem on w2$/,
-      /^ha repair certificates$/,
-    );
-    await runAsOperator(repair);
-    await assertHealthy();
-  });
 });

@@ -1,12 +1,12 @@
 import { strict as assert } from "node:assert";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { beforeWithoutTimeout, EXTERNAL, withCluster } from "../../support/cluster";
+import { EXTERNAL, withCluster } from "../../support/cluster";
 import { withoutBackupTimers } from "../../support/etcdBackup";
 import { REMOTE_FOLDER } from "../../support/remoteStore";
-import { ha } from "../../support/ha";
+import { ha, startHa, type HaRun } from "../../support/ha";
 import { kubectl, NODES, readyNodes, waitForNodes } from "../../support/kubectl";
-import { lab, runOn, up } from "../../support/lab";
+import { lab, runOn } from "../../support/lab";
 import { scaled } from "../../support/timeouts";
 import { MEMBERS } from "../../../../lab/hostCommands";
 
@@ -14,9 +14,11 @@ const SNAPSHOTS = "/var/lib/ha-kubernetes/etcd-backups";
 
 const createConfigMap = (name: string) => kubectl("-n", "default", "create", "configmap", name);
 
-/** Runs `ha restore`; returns the names of the test's ConfigMaps in the restored cluster. */
-async function restoredConfigMaps(...args: string[]): Promise<string[]> {
-  const { code, output } = await ha("restore", "--yes", ...args);
+const restore = (...args: string[]) => startHa("restore", "--yes", ...args);
+
+/** Waits for the end of a restore; returns the names of the test's ConfigMaps in the restored cluster. */
+async function restoredConfigMaps({ ended }: HaRun): Promise<string[]> {
+  const { code, output } = await ended;
   assert.equal(code, 0, output);
   await waitForNodes();
   const found = await kubectl("-n", "default", "get", "configmaps", "-o", "name");
@@ -27,11 +29,7 @@ describe("`ha restore`", function () {
   this.timeout(scaled(400) * 1000);
   let name = "";
   let file = "";
-  withCluster(EXTERNAL);
-  beforeWithoutTimeout(async () => {
-    await REMOTE_FOLDER.configure();
-    await up();
-  });
+  withCluster(EXTERNAL, REMOTE_FOLDER.configure);
   withoutBackupTimers();
   before(async () => {
     await createConfigMap("note-first");
@@ -76,13 +74,23 @@ describe("`ha restore`", function () {
         ),
       ),
     );
-    assert.deepEqual(await restoredConfigMaps(), ["first"]);
+    assert.deepEqual(await restoredConfigMaps(await restore()), ["first"]);
     await createConfigMap("note-third");
   });
 
-  it("restores from a local file, and then from the old data that this restore has kept", async () => {
-    assert.deepEqual(await restoredConfigMaps(file), ["first"]);
+  it("restores from a local file, and refuses a second operator meanwhile", async () => {
+    const first = await restore(file);
+    await first.says("✓ data and snapshots of all members found");
+    first.child.kill("SIGSTOP");
+    const second = await ha("restore", "--yes");
+    first.child.kill("SIGCONT");
+    assert.notEqual(second.code, 0);
+    assert.match(second.output, /another ha restore runs/);
+    assert.deepEqual(await restoredConfigMaps(first), ["first"]);
+  });
+
+  it("restores from the old data that the last restore has kept", async () => {
     const [time = ""] = (await runOn("e1", "ls -r /var/lib/etcd/before-restore")).split("\n");
-    assert.deepEqual(await restoredConfigMaps(`e1/${time}`), ["first", "third"]);
+    assert.deepEqual(await restoredConfigMaps(await restore(`e1/${time}`)), ["first", "third"]);
   });
 });

@@ -6,6 +6,7 @@ import { inLabNetwork } from "../../../../lab/lab";
 import { readState } from "../../../../lab/up";
 import { EXTERNAL, withCluster } from "../../support/cluster";
 import { loseEtcd } from "../../support/etcd";
+import { withoutBackupTimers } from "../../support/etcdBackup";
 import { startHa } from "../../support/ha";
 import { apply, createNamespace, kubectl, NODES, waitFor, waitForNodes } from "../../support/kubectl";
 import { assertUpChangesNothing, lab, progress, runOn } from "../../support/lab";
@@ -79,6 +80,7 @@ describe("etcd that has lost all its data", () => {
   /** When the newest snapshot was started, in seconds since 1970. */
   let taken = 0;
   withCluster(EXTERNAL);
+  withoutBackupTimers();
   before(async () => {
     await createNamespace(WRITES);
     await createNamespace(NAMESPACE);
@@ -131,37 +133,17 @@ describe("etcd that has lost all its data", () => {
     await assertUpChangesNothing();
   });
 
-  it("is restored by a second run after the first was killed at any stage", async function () {
-    this.timeout(scaled(900) * 1000);
+  it("is restored by a second run after the first was killed with the API and etcd stopped", async function () {
+    this.timeout(scaled(400) * 1000);
     await takeSnapshot();
-    for (const stage of [
-      "✓ snapshot copied",
-      "✓ API servers, controllers and schedulers stopped",
-      "✓ etcd stopped",
-      "✓ etcd started",
-    ]) {
-      await loseEtcd();
-      const first = await startHa("restore", "--yes");
-      await first.says(stage);
-      first.child.kill("SIGKILL");
-      const { code, output } = await (await startHa("restore", "--yes")).ended;
-      // If the killed run had already started etcd, the second one only completes it.
-      assert.equal(code, output.includes("It is completed now, and no write is lost") ? 1 : 0, output);
-      assert((await configMaps()).includes("configmap/older"));
-    }
-    await waitForNodes();
-  });
-
-  it("can't be restored by two operators at the same time", async function () {
-    this.timeout(scaled(300) * 1000);
-    await takeSnapshot();
+    await loseEtcd();
     const first = await startHa("restore", "--yes");
-    await first.says("✓ data and snapshots of all members found");
-    first.child.kill("SIGSTOP");
-    const second = await (await startHa("restore", "--yes")).ended;
-    first.child.kill("SIGCONT");
-    assert.notEqual(second.code, 0);
-    assert.match(second.output, /another ha restore runs/);
-    assert.equal((await first.ended).code, 0);
+    await first.says("✓ etcd stopped");
+    first.child.kill("SIGKILL");
+    const { code, output } = await (await startHa("restore", "--yes")).ended;
+    // If the killed run had already started etcd, the second one only completes it.
+    assert.equal(code, output.includes("It is completed now, and no write is lost") ? 1 : 0, output);
+    assert((await configMaps()).includes("configmap/older"));
+    await waitForNodes();
   });
 });

@@ -1,15 +1,19 @@
 import { strict as assert } from "node:assert";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { MASTERS, STACKED, withCluster } from "../../support/cluster";
+import { COMPACT_WITH_WORKER, MASTERS, withCluster } from "../../support/cluster";
 import { configureRemoteFolder } from "../../support/remoteStore";
 import { ha } from "../../support/ha";
-import { apply, kubectl, NODES, waitForNodes } from "../../support/kubectl";
+import { apply, kubectl, waitForNodes } from "../../support/kubectl";
 import { assertUpChangesNothing, failingUp, lab, progress, runOn, up } from "../../support/lab";
 import { eventually, scaled, sleep } from "../../support/timeouts";
 import { reinstall } from "../../support/reinstall";
 import { SurvivalCheck } from "../../support/survivalCheck";
 import { etcdctl } from "../../support/etcd";
+
+/** The worker has the pods that must outlive all masters. */
+const SHAPE = COMPACT_WITH_WORKER;
+const NODES = MASTERS.length + SHAPE.workers;
 
 const LOSE_DATA =
   "systemctl stop kubelet; pkill -KILL -x etcd; rm -rf /var/lib/etcd/member; systemctl start kubelet";
@@ -32,12 +36,10 @@ async function rebuild(snapshot: string): Promise<void> {
 
 describe("masters with stacked etcd that lose their data", () => {
   let check: SurvivalCheck;
-  withCluster(STACKED);
+  withCluster(SHAPE, configureRemoteFolder);
   after(() => SurvivalCheck.remove());
   before(async () => {
-    await configureRemoteFolder();
-    await up();
-    check = await SurvivalCheck.start();
+    check = await SurvivalCheck.start(NODES);
   });
 
   it("never serve an empty cluster if only the first master lost its data", async function () {
@@ -77,13 +79,13 @@ describe("masters with stacked etcd that lose their data", () => {
     await kubectl("annotate", "namespace", "ha-kubernetes", "removed.ha-kubernetes.io/m1=true");
     await kubectl("delete", "node", "m1");
     const name = await runOn("m2", "ha-kubernetes-etcd-backup take");
-    await reinstall(MASTERS, STACKED);
+    await reinstall(MASTERS, SHAPE);
     const errors = await failingUp();
     assert(errors.includes(`the remote store holds snapshots of this cluster, the newest ${name}`), errors);
     assert(errors.includes(`Next: ha rebuild ${name}`), errors);
     await rebuild(name);
     await up();
-    await waitForNodes();
+    await waitForNodes(NODES);
     await check.assertSurvived(/^w\d /);
     await assertUpChangesNothing();
   });
@@ -91,7 +93,7 @@ describe("masters with stacked etcd that lose their data", () => {
   it("are rebuilt as the old cluster on new hosts, from the data of the only remaining master", async function () {
     this.timeout(scaled(1500) * 1000);
     await kubectl("-n", "survival-check", "create", "configmap", "newer-than-any-snapshot");
-    await reinstall(["m1", "m2"], STACKED);
+    await reinstall(["m1", "m2"], SHAPE);
     const { code, output } = await ha("restore", "--yes");
     assert.equal(code, 3, output);
     assert.match(
@@ -102,11 +104,11 @@ describe("masters with stacked etcd that lose their data", () => {
     const file = join(lab.dir, "snapshot.db");
     await writeFile(file, Buffer.from(await runOn("m3", "base64 -w0 /root/snapshot.db"), "base64"));
     assert.match((await ha("rebuild", file)).output, /etcd still has data on m3; nothing was changed/);
-    await reinstall(["m3"], STACKED);
+    await reinstall(["m3"], SHAPE);
     assert.match((await ha("rebuild", "--empty")).output, /no terminal for the question/);
     await rebuild(file);
     await up();
-    await waitForNodes();
+    await waitForNodes(NODES);
     await kubectl("-n", "survival-check", "get", "configmap", "newer-than-any-snapshot");
     assert.doesNotMatch(await runOn("m1", "ls /var/lib/ha-kubernetes"), /begin-with/);
     await check.assertSurvived(/^w\d /);

@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import { MASTERS, STACKED, withCluster } from "../../support/cluster";
+import { COMPACT_WITH_WORKER, MASTERS, withCluster } from "../../support/cluster";
 import { ha, startHa } from "../../support/ha";
 import { kubectl, waitForNodes } from "../../support/kubectl";
 import { runOn, progress } from "../../support/lab";
@@ -8,7 +8,7 @@ import { scaled } from "../../support/timeouts";
 const configMaps = () => kubectl("-n", "default", "get", "configmaps", "-o", "name");
 
 describe("stacked etcd that has lost all its data", () => {
-  withCluster(STACKED);
+  withCluster(COMPACT_WITH_WORKER);
   after(() => kubectl("-n", "default", "delete", "configmap", "older", "newer", "--ignore-not-found"));
 
   it("is restored by one command from a snapshot on its masters", async function () {
@@ -28,6 +28,6 @@ describe("stacked etcd that has lost all its data", () => {
     progress.say(`from the command to a ready API: ${seconds.toFixed(1)} s`);
     const found = await configMaps();
     assert(found.includes("configmap/older") && !found.includes("configmap/newer"), found);
-    await waitForNodes();
+    await waitForNodes(MASTERS.length + COMPACT_WITH_WORKER.workers);
   });
 });

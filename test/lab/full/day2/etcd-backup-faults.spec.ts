@@ -1,11 +1,13 @@
 import { strict as assert } from "node:assert";
+import { passwordOfData } from "../../../../components/resources/etcd/backup";
 import type { Snapshot } from "../../../../ha/backup/snapshots";
 import * as hosts from "../../../../lab/hosts/hosts";
 import { beforeWithoutTimeout, EXTERNAL, withCluster } from "../../support/cluster";
 import { listSnapshots, PROGRAM, errorOf, withoutBackupTimers } from "../../support/etcdBackup";
 import { REMOTE_FOLDER } from "../../support/remoteStore";
 import { ha, health } from "../../support/ha";
-import { lab, runOn, up } from "../../support/lab";
+import { lab, runOn } from "../../support/lab";
+import { findLeaks, patternsOf } from "../../support/secretLeaks";
 import { eventually } from "../../support/timeouts";
 import { ETCDCTL_ENV, MEMBERS } from "../../../../lab/hostCommands";
 
@@ -35,13 +37,12 @@ async function finding(): Promise<string> {
   return `${found?.verdict} ${found?.seen} -> ${found?.next}`;
 }
 
-describe("the backup of etcd", () => {
-  withCluster(EXTERNAL);
-  beforeWithoutTimeout(async () => {
-    await REMOTE_FOLDER.configure();
-    await up();
-    await Promise.all(["e1", "m1"].map((host) => runOn(host, TAKE)));
+describe("the backup of etcd, with a folder on another host as its remote store", () => {
+  let secrets: Record<string, string> = {};
+  withCluster(EXTERNAL, async () => {
+    secrets = await REMOTE_FOLDER.configure();
   });
+  beforeWithoutTimeout(() => Promise.all(["e1", "m1"].map((host) => runOn(host, TAKE))));
   withoutBackupTimers();
 
   it("starts at a different minute on each member", async () => {
@@ -88,7 +89,7 @@ describe("the backup of etcd", () => {
       (await listSnapshots("e1")).filter(({ where }) => where.includes("host")).length;
     const before = await localSnapshots();
     await REMOTE_FOLDER.stop();
-    for (const host of [...MEMBERS, ...MEMBERS]) assert.notEqual(await runService(host), 0);
+    for (const host of ["e1", "e2", "e1"]) assert.notEqual(await runService(host), 0);
     assert.equal(await localSnapshots(), before + 2);
     await setLastSuccess("stored", "25 hours ago");
     assert.match(await finding(), /^fail the remote store's last copy is 25 hours old -> ha backup now/);
@@ -147,5 +148,10 @@ describe("the backup of etcd", () => {
     await busy;
     await runOn("e2", "rm /run/quiet");
     await runOn("e1", `${PROGRAM} verify`);
+  });
+
+  it("does not leak its password or ssh key", async () => {
+    const derived = passwordOfData(secrets["etcdBackupPassword"] ?? "");
+    assert.deepEqual(await findLeaks(patternsOf({ ...secrets, derived }), [...MEMBERS, "m1"]), []);
   });
 });

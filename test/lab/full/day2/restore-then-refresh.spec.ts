@@ -1,9 +1,9 @@
 import { strict as assert } from "node:assert";
 import { engineOf, operate, prepare } from "../../../../lab/up";
-import { EXTERNAL, withNewHosts } from "../../support/cluster";
+import { EXTERNAL, withCluster } from "../../support/cluster";
 import { ha } from "../../support/ha";
 import { kubectl, waitFor, waitForNodes } from "../../support/kubectl";
-import { assertUpChangesNothing, lab, progress, runOn, saveKubeconfig, up } from "../../support/lab";
+import { assertUpChangesNothing, lab, progress, runOn, up } from "../../support/lab";
 import { scaled } from "../../support/timeouts";
 
 /** The cluster when the snapshot is taken: without metrics-server. */
@@ -21,20 +21,19 @@ function programs(): Promise<string[]> {
 }
 
 describe("nodes and objects that a restored snapshot lacks", () => {
-  withNewHosts(SMALLER);
+  withCluster(SMALLER);
 
   it("are recovered: a worker by `ha restore` itself, objects by `pulumi up --refresh`", async function () {
     this.timeout(scaled(1500) * 1000);
-    await up();
-    await saveKubeconfig();
-    await runOn("e2", "ha-kubernetes-etcd-backup take");
+    // Restored by its name, as a timer may take a newer one meanwhile.
+    const snapshot = await runOn("e2", "ha-kubernetes-etcd-backup take");
     await prepare(lab, LARGER, progress);
     await up();
     assert.match(await kubectl(...METRICS, "-o", "name"), /service\/metrics-server/);
     const labels = () => kubectl("get", "node", "w4", "-o", "jsonpath={.metadata.labels}");
     const before = JSON.parse(await labels()) as object;
 
-    const { code, output } = await ha("restore", "--yes");
+    const { code, output } = await ha("restore", "--yes", snapshot);
     assert.equal(code, 0, output);
     assert.match(output, /✓ register the missing nodes w4 /);
     assert.match(output, /Next: pulumi up --refresh/);
