@@ -12,6 +12,16 @@ import { etcdctl } from "../../support/etcd";
 
 const KILL_SCRIPT = readFileSync(join(__dirname, "..", "..", "support", "killAtLine.sh"), "utf8");
 
+/** One host for each way through the scripts: m1 begins the cluster, m2 joins it. */
+const ONE_OF_EACH = ["e1", "lb1", "m1", "m2", "w1"];
+
+/** Whether a phase is killed. Each kill may cost an `up`, so it takes HA_LAB_KILLS=all to kill every phase on every host. */
+function isKilled({ host, phase }: Phase): boolean {
+  if (process.env["HA_LAB_KILLS"] === "all") return true;
+  // The work of the other phases is done by hooks in the program.
+  return ONE_OF_EACH.includes(host) && ["stage", "apply"].includes(phase);
+}
+
 /** A phase on a host, with the number of lines that a complete build executes. */
 interface Phase {
   host: string;
@@ -24,9 +34,8 @@ async function onAllHosts<T>(work: (host: string) => Promise<T[]>): Promise<T[]>
   return (await Promise.all(hostsOf(EXTERNAL).map(({ name }) => work(name)))).flat();
 }
 
-/** Makes new hosts on which these phases are killed at random lines. Without phases, executed lines are only counted. */
-async function newHostsWithKills(phases: readonly Phase[] = []): Promise<void> {
-  await newHosts(EXTERNAL);
+/** Prepares new hosts so that these phases are killed at random lines. Without phases, executed lines are only counted. */
+async function prepareKills(phases: readonly Phase[] = []): Promise<void> {
   await onAllHosts(async (host) => {
     const kills = phases
       .filter((phase) => phase.host === host)
@@ -61,13 +70,12 @@ async function killed(): Promise<string[]> {
 }
 
 describe(`scripts that are killed on their hosts at random lines (HA_LAB_SEED=${SEED})`, () => {
-  // Compiles missing programs without a timeout; each test makes new hosts of its own.
   withNewHosts(EXTERNAL);
 
   let phases: Phase[] = [];
 
   it("run once for each command in the state of an undisturbed build", async () => {
-    await newHostsWithKills();
+    await prepareKills();
     await up();
     phases = await countedPhases();
     progress.say(phases.map(({ host, phase, lines }) => `${host} ${phase} ${lines}`).join(", "));
@@ -80,7 +88,9 @@ describe(`scripts that are killed on their hosts at random lines (HA_LAB_SEED=${
   });
 
   it("make `up` fail until there are no more kills; the CA stays the same", async () => {
-    await newHostsWithKills(phases);
+    const chosen = phases.filter(isKilled);
+    await newHosts(EXTERNAL);
+    await prepareKills(chosen);
     let ca: string | undefined;
     let kills: string[] = [];
     for (let runs = 1; await tryUp(); runs++) {
@@ -92,8 +102,8 @@ describe(`scripts that are killed on their hosts at random lines (HA_LAB_SEED=${
       assert.equal(now, ca, "a second CA was made");
     }
     for (const kill of kills) progress.say(`killed: ${kill}`);
-    progress.say(`${kills.length} of ${phases.length} kills reached their line`);
-    assert(kills.length > phases.length / 2);
+    progress.say(`${kills.length} of ${chosen.length} kills reached their line`);
+    assert(kills.length > chosen.length / 2);
     assert.equal(await caInState(), ca);
   });
 

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as hosts from "../../../../lab/hosts/hosts";
 import { run } from "../../../../lab/run";
-import { SERVICES } from "../../../../lab/labHosts";
+import { PARTS } from "../../../../lab/labHosts";
 import { COMPACT, withNewHosts } from "../../support/cluster";
 import { kubectl } from "../../support/kubectl";
 import { assertUpChangesNothing, lab, saveKubeconfig, up } from "../../support/lab";
@@ -25,7 +25,7 @@ describe("two labs of two checkouts", () => {
     panicBefore = await panic();
     await run("sysctl", ["-q", "kernel.panic=7"]);
   });
-  withNewHosts(COMPACT);
+  withNewHosts({ ...COMPACT, without: PARTS });
   before(async () => {
     await up();
     await saveKubeconfig();
@@ -45,7 +45,7 @@ describe("two labs of two checkouts", () => {
   });
 
   it("run at the same time, each with its own cluster", async () => {
-    await second("up", "--profile", "compact", "--without", ...SERVICES);
+    await second("up", "--profile", "compact", "--without", ...PARTS);
     const ca = (view: string) => createHash("sha256").update(view).digest("hex");
     const view = [
       "config",
