@@ -5,7 +5,7 @@ import type { EventFollower } from "../../../../lab/events";
 import * as hosts from "../../../../lab/hosts/hosts";
 import { operate, pulumiUp, readState } from "../../../../lab/up";
 import { assertChecksPassed } from "../../support/checks";
-import { MASTERS, removeAll, STACKED, withNewHosts } from "../../support/cluster";
+import { COMPACT_WITH_WORKER, MASTERS, removeAll, withNewHosts } from "../../support/cluster";
 import { ha, health } from "../../support/ha";
 import { assertWiped } from "../../support/hostAssertions";
 import { nodeNames, readyNodes } from "../../support/kubectl";
@@ -14,13 +14,13 @@ import { startOwnBalancer } from "../../support/ownBalancer";
 import { IMPORT_NETWORK_IMAGE } from "../../support/ownNetwork/image";
 import { useSite } from "../../support/siteConfig";
 
-const NODES = [...MASTERS, "w1", "w2", "w3"];
+const NODES = [...MASTERS, "w1"];
 
 describe("the site own-network.yaml, behind an external load balancer, whose program installs its own pod network", () => {
   let engine: Engine;
   const up = (): Promise<EventFollower> => pulumiUp(lab, engine, progress);
 
-  withNewHosts({ ...STACKED, loadBalancers: 1 });
+  withNewHosts({ ...COMPACT_WITH_WORKER, loadBalancers: 1 });
   after(removeAll);
 
   before(async () => {
@@ -35,7 +35,7 @@ describe("the site own-network.yaml, behind an external load balancer, whose pro
   it("is built by one `up`, whose checks wait for that network", async () => {
     assert(assertChecksPassed(await up()).includes("pod-network"));
     await saveKubeconfig();
-    assert.equal(await readyNodes(), 6);
+    assert.equal(await readyNodes(), 4);
     assert.equal(await runOn("w1", "ls /etc/cni/net.d"), "20-own.conflist");
   });
 
@@ -47,22 +47,22 @@ describe("the site own-network.yaml, behind an external load balancer, whose pro
     assert.deepEqual(Object.keys((await up()).changes), ["same"]);
   });
 
-  it("removes a dead worker", async () => {
-    await hosts.kill(lab, "w3");
-    await editConfig((cluster) => {
-      Object.assign(cluster.hosts.find(({ name }) => name === "node3") ?? {}, { lost: true });
-    });
-    assertChecksPassed(await up());
-    assert.deepEqual(await nodeNames(), ["cp1", "cp2", "cp3", "node1", "node2"]);
-  });
-
   it("reboots a worker", async () => {
     const { code, output } = await ha("reboot", "node1");
     assert.equal(code, 0, output);
   });
 
+  it("removes a dead worker", async () => {
+    await hosts.kill(lab, "w1");
+    await editConfig((cluster) => {
+      Object.assign(cluster.hosts.find(({ name }) => name === "node1") ?? {}, { lost: true });
+    });
+    assertChecksPassed(await up());
+    assert.deepEqual(await nodeNames(), ["cp1", "cp2", "cp3"]);
+  });
+
   it("leaves nothing of that network on the hosts after `destroy`", async () => {
     await operate(lab, engine, progress, ["destroy", "--yes", "--skip-preview", "--parallel", "48"]);
-    await Promise.all(NODES.filter((node) => node !== "w3").map((node) => assertWiped(node)));
+    await Promise.all(MASTERS.map((node) => assertWiped(node)));
   });
 });

@@ -1,24 +1,14 @@
 import { strict as assert } from "node:assert";
 import { hostsOf } from "../../../../lab/labHosts";
-import { COMPACT, EXTERNAL, MASTERS, removeAll, withNewHosts } from "../../support/cluster";
+import { EXTERNAL, removeAll, withNewHosts } from "../../support/cluster";
 import { destroy } from "../../support/destroy";
 import { ha } from "../../support/ha";
 import { assertNoLogins } from "../../support/hostAssertions";
 import { assertUpChangesNothing, failingUp, runOn, up } from "../../support/lab";
+import { listen, OWN_THINGS, OWN_VRRP } from "../../support/ownThings";
 import { differences, siteFiles } from "../../support/siteFiles";
 
 const HOSTS = hostsOf(EXTERNAL).map(({ name }) => name);
-
-const OWN_VRRP = `vrrp_instance shop {
-  interface host0
-  virtual_router_id 7
-  virtual_ipaddress {
-    192.168.10.99
-  }
-}`;
-
-const listen = (port: number): string =>
-  `systemd-run --collect --unit=squatter socat TCP-LISTEN:${port},fork,reuseaddr EXEC:true`;
 
 /** Tenants for which a host is refused: how each comes, what is said of it, and how it goes. */
 const TENANTS: readonly [host: string, come: string, said: RegExp, go: string][] = [
@@ -56,20 +46,11 @@ const TENANTS: readonly [host: string, come: string, said: RegExp, go: string][]
   ],
 ];
 
-/** Shell by which hosts get files and services of their own that the build may change. */
-const OWN_THINGS = {
-  // As the distribution's packages leave it.
-  lb2: "systemctl enable --now haproxy; systemctl enable keepalived",
-  m1: "echo theirs >/usr/local/bin/kubectl; mkdir -p /etc/containerd /opt/cni/bin; echo '# theirs' | tee /etc/containerd/config.toml /opt/cni/bin/theirs",
-  w2: "printf '/dev/sdz2 none swap sw,noauto 0 0\\n# data\\n' >>/etc/fstab; ln -s /bin/true /usr/local/sbin/runc",
-  e1: listen(9100),
-  e2: "echo theirs >/usr/local/bin/etcdctl; mkdir /etc/etcd; echo theirs >/etc/etcd/notes",
-};
-
 const NEW_DISK = "/dev/sdy1 /data ext4 noauto 0 2";
 
 describe("hosts with other tenants and files of their own", () => {
   withNewHosts(EXTERNAL);
+  after(removeAll);
   let before: Set<string>;
 
   it("are refused by `ha check` and by `up`, which list all problems and change nothing", async () => {
@@ -111,19 +92,5 @@ describe("hosts with other tenants and files of their own", () => {
   it("are fit for another build then", async () => {
     const { code, output } = await ha("check");
     assert.equal(code, 0, output);
-  });
-});
-
-describe("hosts with several roles and files of their own", () => {
-  withNewHosts(COMPACT);
-  after(removeAll);
-
-  it("have them again after a build and `destroy`", async () => {
-    await runOn("m1", Object.values(OWN_THINGS).join("\n"));
-    await runOn("m2", `echo '${OWN_VRRP}' >/etc/keepalived/keepalived.conf`);
-    const before = await siteFiles(MASTERS);
-    await up();
-    await destroy();
-    assert.deepEqual(differences(before, await siteFiles(MASTERS)), []);
   });
 });
