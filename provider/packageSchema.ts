@@ -36,7 +36,7 @@ const opaque = (description: string): Property => ({ $ref: "pulumi.json#/Any", d
 const PASSWORDS = {
   grafanaPassword: text("Password of Grafana's user `admin`; secret, absent without Grafana."),
   backupRepositoryPassword: text(
-    "Password that encrypts the backups of volumes; secret, absent unless the backup is on or has been.",
+    "Password that encrypts the backups of volumes; secret, absent without the backup.",
   ),
 };
 
@@ -51,6 +51,9 @@ const CLUSTER_OUTPUTS: Record<keyof ClusterOutputs | "clusterId", Property> = {
     "Password of the user `admin` of the load balancers' statistics page; secret, absent with an external load balancer.",
   ),
   ...PASSWORDS,
+  backupRepositoryPassword: text(
+    "Password that encrypts the backups of volumes; secret, absent unless the backup is on or has been.",
+  ),
 };
 
 /** The two components, with the config's schema as the type of their arguments. */

@@ -26,7 +26,9 @@ export interface RemoteHostArgs {
 export interface PhaseGuard {
   /** Hooks of the phase's resource, which end when it may run. */
   readonly hooks: pulumi.ResourceHookBinding;
-  /** Called with that resource. */
+  /** Further hooks of phase `apply` on this host; none by default. */
+  beforeApply?(host: HostSpec): pulumi.ResourceHookBinding;
+  /** Called with the phase's resource. */
   covers(resource: pulumi.Resource): void;
 }
 
@@ -124,7 +126,11 @@ export class RemoteHost extends pulumi.ComponentResource {
           ? after.then<pulumi.Input<pulumi.Resource>[]>(dependencies)
           : dependencies(after),
       ...(args.formerName !== undefined && { aliases: [{ name: `${this.hostName}-${args.formerName}` }] }),
-      hooks: joinedHooks(guard?.hooks, this.repair),
+      hooks: joinedHooks(
+        guard?.hooks,
+        phase === "apply" ? guard?.beforeApply?.(this.host) : undefined,
+        this.repair,
+      ),
       ...this.options,
     });
     noteCommandLine(command, inputs.create);

@@ -18,7 +18,6 @@ import { asAdopted, builtWith, readRecord, type BuiltWith } from "../spec/record
 import type { ClusterSpec } from "../spec/types";
 import { firstVersions } from "./firstVersions";
 import { PendingValues } from "./pendingValues";
-import { withPlainStacks } from "./plainStacks";
 import { previewPlan, runningImages } from "./preview";
 import { runningVersion } from "./runningVersion";
 import { previewRotation } from "./rotationPreview";
@@ -101,9 +100,7 @@ export async function clusterFromConfig(
     ...Object.fromEntries(Object.entries(ownCas).filter(([, ca]) => ca !== undefined)),
     secrets: config.secrets(spec),
   };
-  const cluster = withPlainStacks(
-    () => new HaCluster(spec.name, args, newHosts.holding(pending.ordering(opts))),
-  );
+  const cluster = new HaCluster(spec.name, args, newHosts.holding(pending.ordering(opts)));
   // Only here, as the connections take up to ten seconds, in which Pulumi works already.
   await Promise.all([warned, newHosts.run(cluster.clusterId, privateKey)]);
   const { kubeconfig, endpoint, statsPassword, grafanaPassword } = cluster;

@@ -111,6 +111,6 @@ export async function hostsOf({ cluster, privateKey, onlyEtcd = false }: LockArg
 }
 
 /** Makes phases wait for the lock. A new cluster needs none, as `ha` can't know it yet. */
-export function guardOf(args: LockArgs): PhaseGuard | undefined {
+export function guardOf(args: LockArgs): LockOfUp | undefined {
   return args.cluster.living ? LockOfUp.of(args) : undefined;
 }

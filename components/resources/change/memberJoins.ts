@@ -10,34 +10,31 @@ import { storedHosts } from "./storedHosts";
 
 /** The guard of phase `apply` on the hosts of etcd. Before the first one runs, the plan makes room for the members that join. */
 export function guardOfMembers(args: LockArgs, resource: pulumi.Resource): PhaseGuard | undefined {
-  const [lock, guard] = [LockOfUp.of(args), guardOf(args)];
-  if (!lock) return undefined;
+  if (!LockOfUp.of(args)) return undefined;
+  const guard = guardOf(args);
   const goal = { ...wantedOf(args.cluster), stored: storedHosts };
   const prepare = (held?: Lock): Promise<void> =>
     withRun(resource, { ...args, lock: held, patience: held ? 10 : 0 }, (run) => prepareJoins(run, goal));
   let done: Promise<void> | undefined;
-  const hooks = hooksOf(() => (done ??= guard ? lock.during(prepare) : prepare()));
+  const hooks = hooksOf(() => (done ??= guard ? guard.during(prepare) : prepare()));
   return { hooks: joinedHooks(guard?.hooks, hooks) ?? hooks, covers: (phase) => guard?.covers(phase) };
 }
 
 /** The guard of phase `apply` on the control plane nodes of this component. A running cluster may depend on a node that has half joined. */
-export function guardOfControlPlane(
-  name: string,
-  args: LockArgs,
-  resource: pulumi.Resource,
-): PhaseGuard | undefined {
+export function guardOfControlPlane(args: LockArgs, resource: pulumi.Resource): PhaseGuard | undefined {
   const { cluster } = args;
-  const lock = cluster.living ? LockOfUp.of(args) : undefined;
+  const lock = guardOf(args);
   const guard = cluster.topology === "stacked" ? guardOfMembers(args, resource) : lock;
   if (!lock || !guard) return guard;
-  const hooks = hooksOf(async (call) => {
-    const host = cluster.hosts.masters.find((one) => call.name === `${name}-${one.name}-apply`);
-    if (!host) return;
-    await lock.during((held) =>
+  const check = (name: string): Promise<void> =>
+    lock.during((held) =>
       withRun(resource, { ...args, lock: held, patience: 0 }, (run) =>
-        guardReset(run, wantedOf(cluster), host.name),
+        guardReset(run, wantedOf(cluster), name),
       ),
     );
-  });
-  return { hooks: joinedHooks(guard.hooks, hooks) ?? hooks, covers: (phase) => guard.covers(phase) };
+  return {
+    hooks: guard.hooks,
+    beforeApply: ({ name }) => hooksOf(() => check(name)),
+    covers: (phase) => guard.covers(phase),
+  };
 }

@@ -1,7 +1,14 @@
 /** Waits for the pod network before the services are installed, whose own waits would end with an error about themselves. */
 import { AdvisedError } from "../../host/advisedError";
 import { REAL_TIME } from "../../host/retry";
-import { containersOf, readinessOf, timeOf, type Event, type FullPod } from "../../observe/inspectedObjects";
+import {
+  ageOf,
+  containersOf,
+  readinessOf,
+  timeOf,
+  type Event,
+  type FullPod,
+} from "../../observe/inspectedObjects";
 import { attempt, relayed } from "../../observe/inspector";
 import type { Kube } from "../../observe/kube";
 import { conditionOf, type NodeObject } from "../../observe/objects";
@@ -30,8 +37,12 @@ export async function awaitNetwork(
     const state = await attempt(look(kube, goal, asked - start >= stall / 2));
     if (!(state instanceof Error)) {
       if (state.waiting.length === 0) return;
-      // A pod that an earlier run has left failing pauses for up to five minutes, even if the operator has repaired the cause.
-      if (reached.size === 0 && state.suspects.some(({ words }) => words.includes("BackOff"))) stall *= 3;
+      // A pod that an earlier run has left failing pauses even after a repair: for up to five minutes, and no longer than it has existed.
+      if (reached.size === 0) {
+        const paused = state.suspects.filter(({ words }) => words.includes("BackOff"));
+        const ages = paused.map(({ pod }) => Math.ceil(ageOf(pod, clock.now())));
+        stall += Math.min(2 * stall, Math.max(0, ...ages));
+      }
       // The states of a crash loop repeat.
       if (state.reached.some((one) => !reached.has(one)) || state.suspects.some(({ pulls }) => pulls))
         progress = seconds();

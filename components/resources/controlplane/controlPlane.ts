@@ -87,7 +87,7 @@ export class ControlPlane extends HostGroup {
       // etcd takes one learner at a time, and kubeadm waits for its place. That is fast, but a running cluster must not risk two failed joins.
       rollout: { order: cluster.topology === "stacked" && cluster.living ? "one by one" : "first alone" },
       after: args.after,
-      guard: guardOfControlPlane(name, args, this),
+      guard: guardOfControlPlane(args, this),
       formerNames: { stage: "prepare", apply: "kubeadm" },
       stage: (host) => ({
         parameters: { cluster: pki.clusterId, first: originParameters(cluster, host).first, ...certificates },

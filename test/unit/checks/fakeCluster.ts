@@ -102,7 +102,7 @@ export class FakeCluster implements Inspector, Clock {
     return Promise.resolve({ send, close: (): void => undefined } as ApiConnection);
   }, 0);
 
-  now = (): number => this.seconds * 1000;
+  now = (): number => NOW + this.seconds * 1000;
   sleep = (ms: number): Promise<void> => Promise.resolve(void (this.seconds += ms / 1000));
   kubectl = (): Promise<string> => Promise.resolve("kubectl");
   readyz = (server: string): string => `readyz ${server}`;

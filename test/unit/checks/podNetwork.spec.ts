@@ -62,6 +62,19 @@ const CASES: [string, RegExp | undefined, FakeCluster["objects"], Parameters?][]
     { nodes: READY, pods: [app("calico-node", "w1"), app("calico-node", "w2", "CrashLoopBackOff")] },
   ],
   [
+    "waits hardly longer for a crashing pod that is new",
+    / 1[2-3]\d s on w1/,
+    {
+      nodes: UNREADY,
+      pods: [
+        pod("calico-node-w1", "CrashLoopBackOff", {
+          metadata: { labels: { "k8s-app": "calico-node" }, creationTimestamp: ago(10) },
+          spec: { nodeName: "w1" },
+        }),
+      ],
+    },
+  ],
+  [
     "names the pod that the others wait for, with its warning",
     /120 s .*pod calico-typha-w1 .*secret not found/,
     {

@@ -51,6 +51,12 @@ describe("start and restart of an etcd member", () => {
     assert.match(host.read(NOTED), /^[0-9a-f]{64} /);
   });
 
+  it("notes the files of a member whose first start is that of a restore", async () => {
+    const { status, stderr } = await run("echo config | start_once 300; ! etcd_changed");
+    assert.equal(status, 0, stderr);
+    assert.match(host.read(NOTED), /^[0-9a-f]{64} /);
+  });
+
   it("does not restart a running member, even with another config", async () => {
     host.write("/var/etcd-runs", "");
     host.write(NOTED, "another\n");

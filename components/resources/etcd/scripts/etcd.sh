@@ -219,6 +219,7 @@ start_once() {
   printf '[Service]\nTimeoutStartSec=%s\nExecStartPre=\nExecStart=\nExecStart=/usr/local/bin/etcd --config-file %s\n' "$1" "$config" |
     put_file "$once" 0644
   systemctl daemon-reload
+  etcd_note
   systemctl start etcd.service || code=$?
   # Otherwise systemd would start it again, then with its usual config, by which a member without data begins a cluster of its own.
   [ "$code" -eq 0 ] || systemctl stop etcd.service
