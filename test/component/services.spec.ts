@@ -63,6 +63,14 @@ describe("services", () => {
     assert.deepEqual(hostPaths.sort(), ["dev-logs-collector", "dev-monitoring-node-exporter"]);
   });
 
+  it("run node-exporter and the log collector on tainted nodes too, such as dedicated control plane nodes", async () => {
+    const all = new Map(workloads(await exampleRun("small")));
+    for (const name of ["dev-logs-collector", "dev-monitoring-node-exporter"]) {
+      const pod = all.get(name)?.spec.template.spec;
+      assert.deepEqual(pod, { ...pod, tolerations: [{ operator: "Exists" }] }, name);
+    }
+  });
+
   it("are deleted with their cluster, so that a destroy needs no API", async () => {
     const run = await exampleRun("small");
     const provider = run.named("dev-api").urn;

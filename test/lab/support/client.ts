@@ -17,8 +17,11 @@ const TOOLS = "/tools";
  */
 export const CLIENT_CPU = "200m";
 
+/** CPU request of pods that send single requests. Three hosts with all services may have no room for {@link CLIENT_CPU}. */
+export const IDLE_CPU = "20m";
+
 /** The manifest of a pod with a shell and clients such as wget and nslookup. */
-export function clientPod(name: string, namespace: string): string {
+export function clientPod(name: string, namespace: string, cpu = CLIENT_CPU): string {
   return `
 apiVersion: v1
 kind: Pod
@@ -34,7 +37,7 @@ spec:
     - name: client
       image: ${CHECK_IMAGE}
       args: [netexec, --http-port=8080, --udp-port=-1]
-      resources: {requests: {cpu: ${CLIENT_CPU}, memory: 16Mi}, limits: {memory: 128Mi}}
+      resources: {requests: {cpu: ${cpu}, memory: 16Mi}, limits: {memory: 128Mi}}
       securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
       volumeMounts: [{name: tools, mountPath: ${TOOLS}}]
   volumes: [{name: tools, emptyDir: {}}]
@@ -47,9 +50,10 @@ export async function createClients(
   names: readonly string[],
   namespace = NAMESPACE,
   labels: Readonly<Record<string, string>> = {},
+  cpu = CLIENT_CPU,
 ): Promise<() => Promise<unknown>> {
   await createNamespace(namespace, labels);
-  await apply(names.map((name) => clientPod(name, namespace)).join(""));
+  await apply(names.map((name) => clientPod(name, namespace, cpu)).join(""));
   await waitFor(180, "-n", namespace, "--for=condition=Ready", "pod", "--all");
   return () => kubectl("delete", "namespace", namespace, "--wait=false", "--ignore-not-found");
 }

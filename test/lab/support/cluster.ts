@@ -2,7 +2,7 @@ import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import * as hosts from "../../../lab/hosts/hosts";
 import { lockFiles } from "../../../lab/lock";
-import { COMPACT_SHAPE, CORE_SHAPE, coreOf, DEFAULT_SHAPE, type Shape } from "../../../lab/labHosts";
+import { COMPACT_SHAPE, CORE_SHAPE, coreOf, type Shape } from "../../../lab/labHosts";
 import { commandLineOf } from "../../../lab/processes";
 import { prepare, readState } from "../../../lab/up";
 import { lab, progress, saveKubeconfig, up } from "./lab";
@@ -24,9 +24,6 @@ export const COMPACT_WITH_WORKER: Shape = { ...COMPACT, workers: 1 };
 
 /** Both topologies, with one role for each host. */
 export const TOPOLOGIES = [EXTERNAL, STACKED];
-
-/** External etcd and all services. */
-export const WITH_SERVICES: Shape = { ...DEFAULT_SHAPE, without: [] };
 
 /** Three hosts with all roles, and all services. */
 export const COMPACT_WITH_SERVICES: Shape = { ...COMPACT_SHAPE, without: [] };

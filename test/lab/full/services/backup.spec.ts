@@ -3,7 +3,7 @@ import { CHECK_IMAGE } from "../../../../components/spec/artifacts";
 import { backUp, restore } from "../../support/veleroBackup";
 import { onServer } from "../../support/mysql";
 import { labels, query } from "../../support/prometheus";
-import { WITH_SERVICES, withCluster } from "../../support/cluster";
+import { COMPACT_WITH_SERVICES, MASTERS, withCluster } from "../../support/cluster";
 import { apply, kubectl, kubectlOnM1, waitFor } from "../../support/kubectl";
 import { assertUpChangesNothing, progress } from "../../support/lab";
 import { eventually, scaled } from "../../support/timeouts";
@@ -30,7 +30,7 @@ function ready(): Promise<string> {
 }
 
 describe("backup of workloads", () => {
-  withCluster(WITH_SERVICES);
+  withCluster(COMPACT_WITH_SERVICES);
 
   const started = Date.now();
   // A unique name, as backups of earlier runs may still exist.
@@ -50,7 +50,7 @@ describe("backup of workloads", () => {
       ...["-n", "velero", "get", "pods", "-l", "role=node-agent"],
       ...["-o", "jsonpath={.items[*].spec.nodeName}"],
     );
-    assert.deepEqual(pods.split(" ").sort(), ["w1", "w2", "w3"]);
+    assert.deepEqual(pods.split(" ").sort(), MASTERS);
   });
 
   it("encrypts volumes with a random password instead of Velero's published default", async () => {

@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
-import { execInClient, createClients } from "../../support/client";
-import { WITH_SERVICES, withCluster } from "../../support/cluster";
+import { execInClient, createClients, IDLE_CPU } from "../../support/client";
+import { COMPACT_WITH_SERVICES, withCluster } from "../../support/cluster";
 import { kubectl, waitFor } from "../../support/kubectl";
 import { runOn, progress } from "../../support/lab";
 import { eventually } from "../../support/timeouts";
@@ -37,7 +37,7 @@ async function logFromPod(word: string): Promise<void> {
     securityContext: security,
   };
   const spec = {
-    nodeName: "w2",
+    nodeName: "m2",
     restartPolicy: "Never",
     automountServiceAccountToken: false,
     containers: [container],
@@ -48,11 +48,16 @@ async function logFromPod(word: string): Promise<void> {
 }
 
 describe("logs", () => {
-  withCluster(WITH_SERVICES);
+  withCluster(COMPACT_WITH_SERVICES);
 
   let remove: () => Promise<unknown>;
   before(async () => {
-    remove = await createClients(["reader"], NAMESPACE, { "ha-kubernetes/monitoring-client": "true" });
+    remove = await createClients(
+      ["reader"],
+      NAMESPACE,
+      { "ha-kubernetes/monitoring-client": "true" },
+      IDLE_CPU,
+    );
   });
   after(() => remove());
 
@@ -67,7 +72,7 @@ describe("logs", () => {
       assert.equal(line["k8s.namespace.name"], NAMESPACE);
       assert.equal(line["k8s.pod.name"], word);
       assert.equal(line["k8s.container.name"], "say");
-      assert.equal(line["k8s.node.name"], "w2");
+      assert.equal(line["k8s.node.name"], "m2");
       assert.equal(line["service.name"], "talker");
     });
     progress.say(
@@ -75,19 +80,18 @@ describe("logs", () => {
     );
   });
 
-  it("of the hosts' journals are found, on workers and masters", async () => {
-    for (const host of ["w1", "m3"]) {
-      const word = unique();
-      await runOn(host, `logger -t log-test -p daemon.err "a host says ${word}"`);
-      await eventually(60, async () => {
-        const [line, ...others] = await lines(word);
-        assert.deepEqual(others, []);
-        assert.equal(line?.["_msg"], `a host says ${word}`);
-        assert.equal(line["k8s.node.name"], host);
-        assert.equal(line["service.name"], "log-test");
-        assert.match(line["severity"] ?? line["severity_text"] ?? "", /error/i);
-      });
-    }
+  it("of a host's journal are found", async () => {
+    const host = "m3";
+    const word = unique();
+    await runOn(host, `logger -t log-test -p daemon.err "a host says ${word}"`);
+    await eventually(60, async () => {
+      const [line, ...others] = await lines(word);
+      assert.deepEqual(others, []);
+      assert.equal(line?.["_msg"], `a host says ${word}`);
+      assert.equal(line["k8s.node.name"], host);
+      assert.equal(line["service.name"], "log-test");
+      assert.match(line["severity"] ?? line["severity_text"] ?? "", /error/i);
+    });
   });
 
   it("are kept while the store is down, and stored exactly once afterwards", async () => {

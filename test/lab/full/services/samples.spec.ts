@@ -3,15 +3,17 @@ import { hostsOf } from "../../../../lab/labHosts";
 import { readState } from "../../../../lab/up";
 import {
   execInClient,
+  generateLoad,
   sendRequests,
   clientPod,
   installVegeta,
   createClients,
   RATE,
 } from "../../support/client";
-import { WITH_SERVICES, withCluster } from "../../support/cluster";
+import { withCluster } from "../../support/cluster";
 import { apply, create, kubectl, kubectlOnM1, waitFor } from "../../support/kubectl";
 import { lab, progress } from "../../support/lab";
+import { WITH_SAMPLES } from "../../support/samples";
 import { eventually, scaled, sleep } from "../../support/timeouts";
 
 const SAMPLES = ["web-app", "distributed-app", "nginx-ha"];
@@ -70,10 +72,23 @@ async function errorOf(attempt: Promise<unknown>): Promise<string> {
   );
 }
 
+/** Number of replicas that the autoscaler of nginx-ha has set. */
+async function replicas(): Promise<number> {
+  return Number(
+    await kubectl("-n", "nginx-ha", "get", "deployment", "nginx-ha", "-o", "jsonpath={.spec.replicas}"),
+  );
+}
+
+/** Sets the seconds of low load after which that autoscaler removes replicas. */
+function setScaleDownWindow(stabilizationWindowSeconds: number): Promise<string> {
+  const patch = { spec: { behavior: { scaleDown: { stabilizationWindowSeconds } } } };
+  return kubectl("-n", "nginx-ha", "patch", "hpa", "nginx-ha", "-p", JSON.stringify(patch));
+}
+
 const BUDGET = /violate the pod's disruption budget/;
 
 describe("samples", () => {
-  withCluster(WITH_SERVICES);
+  withCluster(WITH_SAMPLES);
 
   let remove: () => Promise<unknown>;
   before(async () => {
@@ -189,6 +204,24 @@ describe("samples", () => {
       progress.say(`${sample}: ${refused} of ${pods.length} evictions refused`);
       assert(refused > 0);
       await complete(sample, 300);
+    }
+  });
+
+  it("include nginx-ha, which gets more replicas under load, and loses them afterwards", async () => {
+    const window = "jsonpath={.spec.behavior.scaleDown.stabilizationWindowSeconds}";
+    assert.equal(await kubectl("-n", "nginx-ha", "get", "hpa", "nginx-ha", "-o", window), "300");
+    // Spares the test those five minutes.
+    await setScaleDownWindow(15);
+    try {
+      await eventually(120, async () => assert.equal(await replicas(), 3));
+      const from = Date.now();
+      const stop = generateLoad("nginx-ha", `${url("nginx-ha")}work`);
+      await eventually(150, async () => assert((await replicas()) > 3, "still three"));
+      progress.say(`${await replicas()} replicas after ${((Date.now() - from) / 1000).toFixed(0)} s of load`);
+      await stop();
+      await eventually(300, async () => assert.equal(await replicas(), 3));
+    } finally {
+      await setScaleDownWindow(300);
     }
   });
 });

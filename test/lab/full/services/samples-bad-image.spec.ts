@@ -3,9 +3,10 @@ import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { engineOf, operate } from "../../../../lab/up";
 import { checkPods } from "../../support/checks";
-import { WITH_SERVICES, withCluster } from "../../support/cluster";
+import { withCluster } from "../../support/cluster";
 import { kubectl } from "../../support/kubectl";
 import { editConfig, lab, progress } from "../../support/lab";
+import { WITH_SAMPLES } from "../../support/samples";
 import { eventually, within } from "../../support/timeouts";
 
 const MISSING = "docker.io/library/nginx:0.0.0";
@@ -23,7 +24,7 @@ async function setImage(image: string): Promise<string> {
 }
 
 describe("an image that can't be pulled", () => {
-  withCluster(WITH_SERVICES);
+  withCluster(WITH_SAMPLES);
 
   let image: string;
   before(async () => {

@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { assertTargets } from "../../support/prometheus";
-import { WITH_SERVICES, withCluster } from "../../support/cluster";
+import { COMPACT_WITH_SERVICES, MASTERS, withCluster } from "../../support/cluster";
 import { kubectl } from "../../support/kubectl";
 import type { Config } from "../../../../lab/stackConfig";
 import { editConfig, runOn, progress, up } from "../../support/lab";
@@ -35,12 +35,11 @@ async function namespaces(): Promise<string[]> {
 
 /** Process ids of programs that must not restart. */
 function programs(): Promise<string[]> {
-  const hosts = ["e1", "e2", "e3", "m1", "m2", "m3", "w1", "w2", "w3"];
-  return Promise.all(hosts.map((host) => runOn(host, "pgrep -x 'etcd|kube-apiserver|containerd|kubelet'")));
+  return Promise.all(MASTERS.map((host) => runOn(host, "pgrep -x 'etcd|kube-apiserver|containerd|kubelet'")));
 }
 
 describe("services of a running cluster", () => {
-  withCluster(WITH_SERVICES);
+  withCluster(COMPACT_WITH_SERVICES);
 
   let all: Config | undefined;
   let running: string[];
@@ -60,13 +59,12 @@ describe("services of a running cluster", () => {
   it("include logs that can be disabled without affecting monitoring in the same namespace", async () => {
     const before = await identity();
     assert.notEqual(await logWorkloads(), "");
-    await upWith({ logs: { enabled: false } });
+    await upWith({ logs: { enabled: false }, backup: undefined, samples: undefined });
     assert.deepEqual(await identity(), before);
     assert.equal(await logWorkloads(), "");
   });
 
   it("are removed with their namespaces when they are disabled", async () => {
-    await upWith({ backup: undefined, samples: undefined });
     assert.deepEqual(await namespaces(), ["local-path-storage", "monitoring"]);
     await upWith({ monitoring: { enabled: false, metricsServer: false } });
     assert.deepEqual(await namespaces(), ["local-path-storage"]);
@@ -76,7 +74,7 @@ describe("services of a running cluster", () => {
     assert(all);
     const { logs, backup, samples, monitoring } = all;
     await upWith({ logs, backup, samples, monitoring });
-    await eventually(120, () => assertTargets(11));
+    await eventually(120, () => assertTargets(3, { nodes: 3, balancers: 3 }));
     assert.deepEqual(Object.keys(await upWith({})), ["same"]);
     assert.deepEqual(await programs(), running);
   });

@@ -2,9 +2,10 @@ import { strict as assert } from "node:assert";
 import * as hosts from "../../../../lab/hosts/hosts";
 import { execInClient, CLIENT_CPU } from "../../support/client";
 import { onServer, setPrimary, SQL_CLIENT } from "../../support/mysql";
-import { STACKED, WITH_SERVICES, withCluster } from "../../support/cluster";
+import { withCluster } from "../../support/cluster";
 import { apply, kubectl, kubectlOnM1, createNamespace, waitFor } from "../../support/kubectl";
 import { assertUpChangesNothing, lab, progress, up } from "../../support/lab";
+import { WITH_SAMPLES } from "../../support/samples";
 import { eventually, scaled, sleep } from "../../support/timeouts";
 
 const SERVERS = ["mysql-0", "mysql-1", "mysql-2"];
@@ -116,9 +117,7 @@ async function writeUntilFailure(from: string, first: number): Promise<number[]>
 const { LAB_IMAGES: images } = process.env;
 
 describe("mysql", () => {
-  withCluster(
-    images ? { ...STACKED, without: ["metrics", "monitoring", "logs", "backup"], images } : WITH_SERVICES,
-  );
+  withCluster(images ? { ...WITH_SAMPLES, images } : WITH_SAMPLES);
 
   before(async () => {
     // An earlier test may just have drained a worker.
