@@ -37,18 +37,19 @@ export async function unfinishedParts(remote: Remote): Promise<HostPart[]> {
   return names.split("\n").filter(Boolean) as HostPart[];
 }
 
-/** Reads the marks of node/scripts/node.sh; undefined if the host does not answer. */
+/** Reads the marks of node/scripts/node.sh and etcd/scripts/etcd.sh; undefined if the host does not answer. */
 export async function joinStateOf(remote: Remote): Promise<JoinState | undefined> {
   const marks = await remote.run("ls /var/lib/ha-kubernetes || true").catch(() => undefined);
   const has = (mark: string): boolean => marks?.split("\n").includes(mark) === true;
   if (marks === undefined) return undefined;
-  return has("built") ? "done" : has("kubeadm-started") ? "begun" : "none";
+  if (has(remote.host.role === "etcd" ? "etcd-served" : "built")) return "done";
+  return has("kubeadm-started") ? "begun" : "none";
 }
 
 async function requireBuilt(remote: Remote): Promise<void> {
-  const { name, role } = remote.host;
-  const mark = `/var/lib/ha-kubernetes/${role === "etcd" ? "etcd-served" : "built"}`;
-  if ((await remote.run(`test -e ${mark} || echo missing`).catch(() => "")) === "missing")
+  const { name } = remote.host;
+  const state = await joinStateOf(remote);
+  if (state === "none" || state === "begun")
     throw new AdvisedError({
       seen: `${name} is not part of the cluster, although this state has built it. Likely cause: someone has removed it with another copy of the state`,
       next: `get the newest config and state; or write \`lost: true\` into its entry and run pulumi up, then delete \`lost: true\`, and it joins again`,

@@ -21,7 +21,7 @@ readonly STATE_DIR=/var/lib/$OWN
 readonly LOG_DIR=/var/log/$OWN
 # kubectl's cache, deleted by the next boot.
 export KUBECACHEDIR=/run/ha-kubernetes-cache
-# Lock of this script, such as ha-kubernetes-master.lock. The oldest master also runs the scripts of checks and removals, at the same time.
+# Lock of this script, such as ha-kubernetes-master.sh.lock. The oldest master also runs the scripts of checks and removals, at the same time.
 lock=${0##*/}
 lock=/run/lock/${lock#.}.lock
 # Exit code of `die`: the operator has read the error already. It passes through $(...), where `die` ends only a subshell.

@@ -30,7 +30,7 @@ describe("start and restart of an etcd member", () => {
       },
       ["joins=false", "members=h1=192.0.2.1"],
     );
-  // The config has another path, and `retry` tries only once.
+  // The config has another path, and nothing is tried twice.
   const SHORTER = `
     etcd_files() { sha256sum /var/etcd/etcd.yaml ${UNIT} "$STATE_DIR/installed/etcd" | sha256sum; }
     etcd_ctl() { etcdctl "$@"; }
@@ -41,7 +41,8 @@ describe("start and restart of an etcd member", () => {
     # The cluster has two members: this host's and another one's.
     cluster_answers_at() { members=$(printf '%s\n' "1 h1 192.0.2.1 false true" "2 h2 192.0.2.2 false true"); }
     host_metrics() { :; }
-    retry() { shift 2; "$@"; }`;
+    retry() { shift 2; "$@"; }
+    retry_briefly() { retry "$@"; }`;
   const restarts = () => host.calls("systemctl").filter((call) => call.startsWith("restart"));
 
   it("starts a member that does not run, without waiting for its peers, and notes its files", async () => {
