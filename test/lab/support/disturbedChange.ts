@@ -1,10 +1,13 @@
 import { strict as assert } from "node:assert";
 import * as hosts from "../../../lab/hosts/hosts";
 import { SAMPLE } from "../../../lab/probes/sample";
-import { inSample, withClientsDuringFaults } from "./clients";
+import { inSample, withClientsDuringFaults, WORKER } from "./clients";
 import { afterStep, disturbedUp } from "./killedUp";
-import { random } from "./killPoints";
+import { random, SEED } from "./killPoints";
 import { lab, progress, up } from "./lab";
+
+/** Rounds of the wide run, which disturbs an exchange of every role in each round. HA_LAB_EXCHANGES sets the number. */
+export const WIDE_ROUNDS = Number(process.env["HA_LAB_EXCHANGES"] ?? 0);
 
 /** Each change is disturbed in all these ways, one after the other. */
 const DISTURBANCES = ["SIGKILL of the engine", "SIGKILL and loss of power", "loss of power"] as const;
@@ -18,7 +21,7 @@ const ROLES: Record<string, { prefix: string; seconds: number }> = {
 };
 
 /** The names of the two steps by which a host joins, and the seconds that its join takes. */
-export function joinOf(host: string): { stage: string; apply: string; seconds: number } {
+function joinOf(host: string): { stage: string; apply: string; seconds: number } {
   const role = ROLES[host.charAt(0)];
   assert(role, `${host} has no known role`);
   const { prefix, seconds } = role;
@@ -38,11 +41,34 @@ interface Change {
   readonly seconds: number;
 }
 
+/** Disturbs and finishes the exchange that is in the config. The disturbances spread over the join and the removal, however fast the machine is. */
+export function disturbExchange(leaves: string, joins: string, round = 0): Promise<void> {
+  const seed = `${SEED}/${leaves}/${round}`;
+  const { stage, seconds } = joinOf(joins);
+  const removal = "lab-removal-master-remove";
+  const steps = [stage, random(seed) < 0.5 ? stage : removal, removal] as const;
+  const changing = [leaves, joins];
+  return disturbAndFinish({ seed, changing, victims: changing, steps, seconds });
+}
+
+/** Disturbs and finishes the join of a host that replaces a dead one, or that is the same one reinstalled. */
+export function disturbRepair(dead: string, joins = dead): Promise<void> {
+  const { stage, apply, seconds } = joinOf(joins);
+  const steps = [stage, apply, apply] as const;
+  return disturbAndFinish({
+    seed: `${SEED}/${dead}`,
+    changing: [dead, joins],
+    victims: [joins],
+    steps,
+    seconds,
+  });
+}
+
 /**
  * Disturbs an `up` in each way, at random times, then runs a plain `up`, all under the clients of the sample. Fails if a pod of the
- * sample had to leave a host that did not change. Returns the number of disturbances that came before the end of their `up`.
+ * sample had to leave a host that did not change.
  */
-export async function disturbAndFinish(change: Change): Promise<number> {
+async function disturbAndFinish(change: Change): Promise<void> {
   const elsewhere = change.changing.map((host) => `spec.nodeName!=${host}`).join(",");
   const pods = await inSample("get", "pods", "--field-selector", elsewhere, "-o", "name");
   let count = 0;
@@ -50,10 +76,10 @@ export async function disturbAndFinish(change: Change): Promise<number> {
     for (const [i, disturbance] of DISTURBANCES.entries())
       if (await disturb(change, disturbance, change.steps[i]!)) count += 1;
     await up();
-  });
+  }, WORKER);
+  progress.say(`${count} disturbances with the seed ${SEED}`);
   assert(count > 0, "the change had ended before it could be disturbed");
   await inSample("get", `deployment/${SAMPLE}`, ...pods.split("\n").filter(Boolean));
-  return count;
 }
 
 function disturb({ seed, victims, seconds }: Change, disturbance: string, step: string): Promise<boolean> {

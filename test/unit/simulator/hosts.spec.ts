@@ -88,6 +88,25 @@ for (const [layout, m] of [
     });
   });
 
+describe("a simulated host of external etcd", () => {
+  it("leaves if its entry is deleted although it is dead, and joins again only after `lost: true`", async () => {
+    const story = new Story({ layout: "external" });
+    await story.tell("dies", "e3");
+    await story.tell("remove", "e3");
+    assert.match(await story.tell("up"), /e3 left the cluster, but can't be wiped.*lost: true/);
+    assert.doesNotMatch(story.hosts, /e3/);
+    await story.tell("returns");
+    await story.tell("add again", "e3");
+    await story.isRefused(/e3 is in the config, but its removal has begun/);
+    story.site.giveUp("e3");
+    await story.converges();
+    await story.tell("drop lost");
+    await story.tell("add again", "e3");
+    await story.converges();
+    assert.match(story.hosts, /e3/);
+  });
+});
+
 describe("a simulated worker", () => {
   it("stays in service while it has a pod without a controller", async () => {
     const story = new Story();

@@ -1,12 +1,13 @@
 import { strict as assert } from "node:assert";
 import * as hosts from "../../../../lab/hosts/hosts";
-import { DEFAULT_SHAPE, WITH_SPARES, type Shape } from "../../../../lab/labHosts";
+import { COMPACT_SHAPE, hostsOf, type Shape } from "../../../../lab/labHosts";
 import { ApiProbe, textOf } from "../../../../lab/probes/apiProbe";
 import { closeSample, openSample, sampleUrl } from "../../../../lab/probes/sample";
 import { inSample } from "../../support/clients";
 import { withCluster } from "../../support/cluster";
 import { health } from "../../support/ha";
-import { addHost, deleteLines, setLost } from "../../support/hostLines";
+import { removeAllAfterSuccess } from "../../support/hostChanges";
+import { addHost, setLost } from "../../support/hostLines";
 import { kubectl } from "../../support/kubectl";
 import { lab, progress, up } from "../../support/lab";
 import { setPrimary } from "../../support/mysql";
@@ -14,7 +15,7 @@ import { labels, targetsUp } from "../../support/prometheus";
 import { eventually, sleep } from "../../support/timeouts";
 
 /** Monitoring and the samples. Logs and backups are left out, as two processors can't run them too without slow answers of the samples. */
-const SHAPE: Shape = { ...DEFAULT_SHAPE, without: ["logs", "backup"] };
+const SHAPE: Shape = { ...COMPACT_SHAPE, without: ["logs", "backup"] };
 
 /** Warnings that the lab itself causes: it has no remote store for backups, and with full processors the probes of pods time out. */
 const LAB_WARNINGS =
@@ -24,9 +25,10 @@ const LAB_WARNINGS =
 const ofPrimary = (field: string) =>
   kubectl("-n", "mysql", "get", "pod", "mysql-0", "-o", `jsonpath={.${field}}`);
 
-/** Runs `up` while a client calls the sample, and fails if a request does. */
-async function upWithoutLostRequests(): Promise<void> {
-  const client = await ApiProbe.start(lab, sampleUrl());
+/** Runs `up` while a client calls the sample at a living host, and fails if a request does. */
+async function upWithoutLostRequests(deadAddress: string): Promise<void> {
+  const living = hostsOf(SHAPE).find(({ address }) => address !== deadAddress);
+  const client = await ApiProbe.start(lab, sampleUrl(living?.address));
   const answers = await up()
     .then(() => client.stop())
     .finally(() => client.kill());
@@ -35,13 +37,15 @@ async function upWithoutLostRequests(): Promise<void> {
 }
 
 describe("an exchange of hosts in a cluster with monitoring and samples", () => {
+  let dead = "";
   let deadAddress = "";
   withCluster(SHAPE);
   before(() => openSample(lab));
   after(() => closeSample(lab));
+  removeAllAfterSuccess();
 
-  it("takes out the dead worker of mysql's primary, and warns of the replicas that lack a worker", async () => {
-    const dead = await ofPrimary("spec.nodeName");
+  it("takes out the dead host of mysql's primary, and warns of the replicas that lack a worker", async () => {
+    dead = await ofPrimary("spec.nodeName");
     deadAddress = await ofPrimary("status.hostIP");
     await hosts.kill(lab, dead);
     await setLost(dead);
@@ -52,20 +56,22 @@ describe("an exchange of hosts in a cluster with monitoring and samples", () => 
       assert.doesNotMatch(await inSample("get", "endpointslices", "-o", ready), new RegExp(dead)),
     );
     await sleep(5000);
-    await upWithoutLostRequests();
+    await upWithoutLostRequests(deadAddress);
     const pods = (await health()).findings.find(({ check }) => check === "system-pods");
     assert.match(JSON.stringify(pods), /warn.*too few workers .*web-app.*alertmanager/);
   });
 
   it("loses no request to a sample, and leaves no scrape target behind", async () => {
-    await addHost("e4", WITH_SPARES);
-    await deleteLines("e1");
-    await addHost("w4", WITH_SPARES);
-    await upWithoutLostRequests();
+    await addHost("m4", { ...SHAPE, masters: 4 });
+    await upWithoutLostRequests(deadAddress);
     await eventually(180, async () => {
-      const addresses = labels(await targetsUp(), "instance").map((instance) => instance.replace(/:.*/, ""));
-      assert(addresses.includes("192.168.10.204"), "Prometheus does not know e4");
-      for (const gone of ["192.168.10.201", deadAddress])
+      const targets = await targetsUp();
+      // Prometheus finds stacked members as nodes. The load balancers are listed in its config, as are hosts of external etcd.
+      const ofM4 = targets.filter(({ metric }) => metric["node"] === "m4");
+      for (const job of ["etcd", "haproxy"])
+        assert(labels(ofM4, "job").includes(job), `Prometheus does not know ${job} on m4`);
+      const addresses = labels(targets, "instance").map((instance) => instance.replace(/:.*/, ""));
+      for (const gone of [dead, deadAddress])
         assert(!addresses.includes(gone), `Prometheus still asks ${gone}`);
     });
     await eventually(300, async () => {

@@ -2,23 +2,30 @@ import { strict as assert } from "node:assert";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import * as hosts from "../../../../lab/hosts/hosts";
-import { hostsOf, WITH_SPARES } from "../../../../lab/labHosts";
-import { failingUpWithClients, withClients, withSampleCluster, WORKER } from "../../support/clients";
-import { removeAll, STACKED } from "../../support/cluster";
+import {
+  failingUpWithClients,
+  withClients,
+  withClientsDuringFaults,
+  withSampleCluster,
+  WORKER,
+} from "../../support/clients";
+import { disturbRepair, WIDE_ROUNDS } from "../../support/disturbedChange";
 import { secondsToMessage } from "../../support/eventLog";
 import { assertHosts, assertWiped } from "../../support/hostAssertions";
+import { assertBackends, COMPACT_WITH_TWO_WORKERS, placeSample } from "../../support/hostChanges";
 import { addHost, deleteLines, setLost } from "../../support/hostLines";
 import { kubectl } from "../../support/kubectl";
-import { editConfig, lab, up } from "../../support/lab";
+import { editConfig, lab, runOn, up } from "../../support/lab";
+import { reinstall } from "../../support/reinstall";
 import { sleep } from "../../support/timeouts";
 
 /** Cuts a master's power, and gives its address to a new one. */
 async function replaceAtAddress(dead: string, joins: string, address: string): Promise<void> {
-  await hosts.wipe(lab, dead);
+  await hosts.kill(lab, dead);
   // An earlier spec may have left this host with another address.
   await hosts.wipe(lab, joins);
   await setLost(dead);
-  await addHost(joins, WITH_SPARES, address);
+  await addHost(joins, { ...COMPACT_WITH_TWO_WORKERS, masters: 4 }, address);
   // Until the load balancers have left out the dead one.
   await sleep(10_000);
 }
@@ -37,12 +44,13 @@ async function assertLeavesFirst(dead: string, joins: string): Promise<void> {
 }
 
 // With external etcd a node joins and leaves by a subset of the same steps.
-describe("awkward changes of control plane nodes", () => {
-  withSampleCluster(STACKED);
-  const others = hostsOf(STACKED).flatMap(({ name, role }) => (role === "master" ? [] : [name]));
-  const assertMasters = (...masters: string[]) => assertHosts(new Set([...masters, ...others]));
+describe("a dead control plane node, with stacked etcd", () => {
+  withSampleCluster(COMPACT_WITH_TWO_WORKERS);
+  const assertMasters = (...masters: string[]) => assertHosts(new Set([...masters, "w1", "w2"]));
 
-  it("replaces a dead master at its address by a new one that is the first of the list", async () => {
+  it("is replaced at its address by a new one that is the first of the list", async () => {
+    // Requests to a pod on the dead host would fail until Kubernetes has noticed the death.
+    await placeSample("m1", "w1", "w2");
     await replaceAtAddress("m2", "m4", "192.168.10.102");
     await editConfig((cluster) => cluster.hosts.unshift(...cluster.hosts.splice(-1)));
     await assertLeavesFirst("m2", "m4");
@@ -51,7 +59,7 @@ describe("awkward changes of control plane nodes", () => {
     await kubectl("-n", "kube-system", "logs", "--tail=1", "kube-apiserver-m4");
   });
 
-  it("takes out a dead master whose lines are deleted, and names the way out within a minute", async () => {
+  it("whose lines are deleted is taken out, and `up` names the way out within a minute", async () => {
     await hosts.kill(lab, "m4");
     await deleteLines("m4");
     assert.match(await failingUpWithClients(WORKER), /m4 left the cluster, but can't be wiped.*lost: true/);
@@ -59,7 +67,7 @@ describe("awkward changes of control plane nodes", () => {
     await assertMasters("m1", "m3");
   });
 
-  it("keeps that master out when it boots before its wipe, and wipes it by the plain rerun", async () => {
+  it("stays out when it boots before its wipe, and is wiped by the plain rerun", async () => {
     await hosts.start(lab, "m4");
     await sleep(20_000);
     await withClients(up, WORKER);
@@ -67,8 +75,21 @@ describe("awkward changes of control plane nodes", () => {
     await assertWiped("m4");
   });
 
-  // Other specs need m2 at its address. After a failure the hosts stay for the report.
-  after(async function () {
-    if (this.test?.parent?.tests.every((test) => test.isPassed())) await removeAll();
+  it("joins again with its old disk when `lost: true` is deleted", async () => {
+    // Frees the address.
+    await hosts.wipe(lab, "m4");
+    await hosts.start(lab, "m2");
+    await setLost("m2", false);
+    await withClients(up, WORKER);
+    await assertMasters("m1", "m2", "m3");
+    await assertBackends(["m1", "m2", "m3"]);
+  });
+
+  it("comes back reinstalled, with its new host key", async () => {
+    await reinstall(["m3"], COMPACT_WITH_TWO_WORKERS);
+    await (WIDE_ROUNDS > 0 ? disturbRepair("m3") : withClientsDuringFaults(up, WORKER));
+    await assertMasters("m1", "m2", "m3");
+    await assertBackends(["m1", "m2", "m3"]);
+    await runOn("m3", "ls /etc/kubernetes/manifests/kube-apiserver.yaml");
   });
 });
