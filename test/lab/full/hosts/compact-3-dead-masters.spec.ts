@@ -15,9 +15,12 @@ import { assertHosts, assertWiped } from "../../support/hostAssertions";
 import { assertBackends, COMPACT_WITH_TWO_WORKERS, placeSample } from "../../support/hostChanges";
 import { addHost, deleteLines, setLost } from "../../support/hostLines";
 import { kubectl } from "../../support/kubectl";
-import { editConfig, lab, runOn, up } from "../../support/lab";
+import { editConfig, failingUp, lab, runOn, up } from "../../support/lab";
 import { reinstall } from "../../support/reinstall";
-import { sleep } from "../../support/timeouts";
+import { eventually, sleep } from "../../support/timeouts";
+
+/** Waits on m3 for its member of etcd to get a vote: a learner is not ready. */
+const UNTIL_M3_VOTES = "until curl -fs --max-time 1 http://127.0.0.1:2381/readyz; do sleep 0.1; done";
 
 /** Cuts a master's power, and gives its address to a new one. */
 async function replaceAtAddress(dead: string, joins: string, address: string): Promise<void> {
@@ -85,8 +88,19 @@ describe("a dead control plane node, with stacked etcd", () => {
     await assertBackends(["m1", "m2", "m3"]);
   });
 
-  it("comes back reinstalled, with its new host key", async () => {
+  it("comes back reinstalled, and is not reset after an interrupted join while etcd depends on it", async () => {
     await reinstall(["m3"], COMPACT_WITH_TWO_WORKERS);
+    const endJoin = `${UNTIL_M3_VOTES}; pkill -KILL -f '[h]a-kubernetes-master.sh apply'; pkill -KILL -x kubeadm || true`;
+    await Promise.all([failingUp(), runOn("m3", endJoin)]);
+    await runOn("m3", "test ! -e /var/lib/ha-kubernetes/built");
+    await runOn("m2", "mv /etc/kubernetes/manifests/etcd.yaml /root/; while pgrep -x etcd; do sleep 1; done");
+    assert.match(await failingUp(), /join of m3 was interrupted.*lose its quorum.*first start m2/);
+    await kubectl("annotate", "--overwrite", "namespace", "default", "written=after-the-refusal");
+    await runOn("m2", "mv /root/etcd.yaml /etc/kubernetes/manifests/");
+  });
+
+  it("joins with the next `up`, when the other members work", async () => {
+    await eventually(120, () => runOn("m2", "curl -fsk --max-time 10 https://192.168.10.102:6443/readyz"));
     await (WIDE_ROUNDS > 0 ? disturbRepair("m3") : withClientsDuringFaults(up, WORKER));
     await assertMasters("m1", "m2", "m3");
     await assertBackends(["m1", "m2", "m3"]);
