@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { newRepositoryPassword } from "./addons/backup/repositoryPassword";
 import type { ChartFile } from "./charts";
 import { clusterServices } from "./clusterServices";
 import type { NamedSecrets } from "./objects/secrets";
@@ -26,9 +27,19 @@ export class AddOns extends pulumi.ComponentResource {
   constructor(name: string, args: AddOnsArgs, opts?: pulumi.ComponentResourceOptions) {
     super("ha-kubernetes:index:AddOns", name, {}, opts);
     const { services, secrets, cephChart, nfsChart } = args;
+    // Also without `backup`: the copies stay in the bucket when it is turned off, and nothing else has their password.
+    const earlierBackupPassword = newRepositoryPassword(`${name}-backup-password`, this);
     const installed = clusterServices(
       name,
-      { cluster: services, secrets, cephChart, nfsChart, scrapeTargets: [], after: [] },
+      {
+        cluster: services,
+        secrets,
+        cephChart,
+        nfsChart,
+        earlierBackupPassword,
+        scrapeTargets: [],
+        after: [],
+      },
       { parent: this, ...(opts?.deletedWith && { deletedWith: opts.deletedWith }) },
     );
     this.grafanaPassword = installed.grafanaPassword;

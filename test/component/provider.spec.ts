@@ -165,6 +165,23 @@ describe("the provider", () => {
       assert.ok(await pulumi.isSecret(pulumi.output(state["grafanaPassword"])));
     });
 
+    it("keeps the password of the volumes' copies while the backup is off", async () => {
+      pulumi.runtime.setAllConfig({ "ha-kubernetes:key": "k" }, ["ha-kubernetes:key"]);
+      const s3 = {
+        url: "https://s3.example.com",
+        bucket: "backups",
+        accessKeySecret: "key",
+        secretKeySecret: "key",
+      };
+      const plain = { name: "office", profile: "small" };
+      const on = await constructed(ADD_ONS, { services: { ...plain, backup: { s3 } } });
+      const off = await constructed(ADD_ONS, { services: plain });
+      const kept = off.run
+        .of("random:index/randomPassword:RandomPassword")
+        .map(({ name }) => `${CANARY}-${name}`);
+      assert.ok(kept.includes((await value(on.state["backupRepositoryPassword"])) as string));
+    });
+
     it("names a missing secret and an unknown key", async () => {
       await assert.rejects(constructed(ADD_ONS, { services }), /hook .*pulumi config set --secret/);
       await assert.rejects(constructed(ADD_ONS, { services: { ...services, log: {} } }), /logs/);

@@ -5,6 +5,11 @@ import { namedSecret, type NamedSecrets } from "../../objects/secrets";
 import type { BackupSpec } from "../../spec/types";
 import { BACKUP_NAMESPACE } from "../../spec/wellKnown";
 
+/** Generates a password for the copies of volumes. */
+export function newRepositoryPassword(name: string, parent?: pulumi.Resource): pulumi.Output<string> {
+  return new random.RandomPassword(name, { length: 32, special: false }, { parent }).result;
+}
+
 /**
  * Makes the Secret with the password that encrypts the copies of volumes. It must exist before Velero's server starts: otherwise the server
  * makes the Secret itself, with a password that is public (pkg/repository/keys/keys.go).
@@ -19,12 +24,7 @@ export function repositoryPassword(
   opts: pulumi.CustomResourceOptions,
 ): { value: pulumi.Output<string>; secret: pulumi.Resource } {
   const generated = (): pulumi.Output<string> => {
-    const options = { parent: opts.parent };
-    const { result } = new random.RandomPassword(
-      `${name}-repository`,
-      { length: 32, special: false },
-      options,
-    );
+    const result = newRepositoryPassword(`${name}-repository`, opts.parent);
     return earlierPassword === undefined ? result : pulumi.secret(earlierPassword);
   };
   const value =
