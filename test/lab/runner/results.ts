@@ -22,7 +22,7 @@ export function outcomeOf(output: string): Outcome {
 
 /** Last result of a spec file. */
 export interface Result extends Outcome {
-  /** Path below `test/lab/full` without its extension, such as `services/mysql`. */
+  /** Path below `test/lab/full` without its extension, such as `services/logs`. */
   readonly spec: string;
   /** Short hash of the tested commit. */
   readonly commit: string;

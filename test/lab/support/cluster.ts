@@ -22,9 +22,6 @@ export const COMPACT = coreOf(COMPACT_SHAPE);
 /** The same with a dedicated worker, which has another script. */
 export const COMPACT_WITH_WORKER: Shape = { ...COMPACT, workers: 1 };
 
-/** Both topologies, with one role for each host. */
-export const TOPOLOGIES = [EXTERNAL, STACKED];
-
 /** Three hosts with all roles, and all services. */
 export const COMPACT_WITH_SERVICES: Shape = { ...COMPACT_SHAPE, without: [] };
 

@@ -16,14 +16,14 @@ export async function caInState(): Promise<string | undefined> {
 }
 
 /** Fails unless every master has the CA in the state. */
-export async function assertCaOnMasters(): Promise<void> {
+async function assertCaOnMasters(): Promise<void> {
   const ca = await caInState();
   for (const host of MASTERS)
     assert.equal((await runOn(host, "sha256sum /etc/kubernetes/pki/ca.crt")).split(" ")[0], ca, host);
 }
 
 /** Fails unless the members of stacked etcd are the masters, each once, and none is a learner. */
-export async function assertMembersOnce(): Promise<void> {
+async function assertMembersOnce(): Promise<void> {
   const members = await kubectl(
     ...["-n", "kube-system", "exec", "etcd-m1", "--", "etcdctl", "--endpoints=https://127.0.0.1:2379"],
     ...["--cacert=/etc/kubernetes/pki/etcd/ca.crt", "--cert=/etc/kubernetes/pki/etcd/server.crt"],

@@ -52,8 +52,9 @@ export async function targetsUp(): Promise<Sample[]> {
   return up;
 }
 
-/** Fails unless all scrape targets of a lab with all services exist and are up. @param hosts number of hosts with node-exporter */
-export async function assertTargets(hosts: number, { nodes = 6, balancers = 2 } = {}): Promise<void> {
+/** Fails unless all scrape targets of a compact cluster with all services exist and are up. */
+export async function assertTargets(): Promise<void> {
+  const nodes = 3;
   const up = await targetsUp();
   const count = (job: string) => up.filter(({ metric }) => metric["job"] === job).length;
   assert.deepEqual(Object.fromEntries(labels(up, "job").map((job) => [job, count(job)])), {
@@ -62,7 +63,7 @@ export async function assertTargets(hosts: number, { nodes = 6, balancers = 2 } 
     cadvisor: nodes,
     coredns: 2,
     etcd: 3,
-    haproxy: balancers,
+    haproxy: nodes,
     "kube-controller-manager": 3,
     "kube-proxy": nodes,
     "kube-router": nodes,
@@ -71,7 +72,7 @@ export async function assertTargets(hosts: number, { nodes = 6, balancers = 2 } 
     kubelet: nodes,
     "log-collector": nodes,
     "node-agent": 3,
-    "node-exporter": hosts,
+    "node-exporter": nodes,
     prometheus: 2,
     velero: 1,
     "victoria-logs": 1,

@@ -41,8 +41,7 @@ describe("three hosts with Debian 13, all roles and all add-ons, which pull all 
     await assertOneCluster();
   });
 
-  it("have no scrape target that is down", () =>
-    eventually(120, () => assertTargets(3, { nodes: 3, balancers: 3 })));
+  it("have no scrape target that is down", () => eventually(120, assertTargets));
 
   it("are not changed by a further `up`", () => assertUpChangesNothing());
 

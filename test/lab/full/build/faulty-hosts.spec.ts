@@ -5,6 +5,7 @@ import { COMPACT, withNewHosts } from "../../support/cluster";
 import { assertOneCluster } from "../../support/clusterAssertions";
 import { assertChecksPassed } from "../../support/checks";
 import { failingUp, lab, runOn, progress, up } from "../../support/lab";
+import { listen } from "../../support/ownThings";
 import { eventually, sleep } from "../../support/timeouts";
 import { startFakeServer, stopFakeServer } from "../../support/fakeArtifactServer";
 
@@ -46,7 +47,7 @@ describe("a first build that meets one fault after the other", () => {
   before(async () => {
     await runOn("m1", "mkdir -p /var/lib/etcd/member");
     await runOn("m2", "mount -t tmpfs -o size=100m tmpfs /var/lib/etcd");
-    await runOn("m1", "systemd-run --collect --unit=squatter socat TCP-LISTEN:6443,fork,reuseaddr EXEC:true");
+    await runOn("m1", listen(6443));
     await startFakeServer("m2");
     await hosts.kill(lab, "m3");
   });

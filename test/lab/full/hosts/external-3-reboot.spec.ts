@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import { busyWorker, withSampleCluster } from "../../support/clients";
+import { busyWorker, withSampleCluster, WORKER } from "../../support/clients";
 import { EXTERNAL } from "../../support/cluster";
 import { ha, startHa } from "../../support/ha";
 import { assertReboots } from "../../support/hostChanges";
@@ -7,7 +7,6 @@ import { runOn } from "../../support/lab";
 import { eventually } from "../../support/timeouts";
 import { vipOwners } from "../../support/vip";
 
-// compact-4-masters reboots control plane nodes.
 describe("ha reboot, with external etcd", () => {
   withSampleCluster(EXTERNAL);
 
@@ -23,6 +22,8 @@ describe("ha reboot, with external etcd", () => {
   });
 
   it("reboots all members of etcd, one of which leads", () => assertReboots(["e1", "e2", "e3"]));
+
+  it("reboots a control plane node", () => assertReboots(["m1"], { node: WORKER }));
 
   it("reboots both load balancers", async () => {
     await assertReboots(["lb1", "lb2"]);

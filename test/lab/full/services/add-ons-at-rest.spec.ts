@@ -77,7 +77,7 @@ describe("monitoring", () => {
   });
 
   it("scrapes every component, and no target is down", async () => {
-    await eventually(120, () => assertTargets(3, { nodes: 3, balancers: 3 }));
+    await eventually(120, assertTargets);
     const [series] = await query('max(prometheus_tsdb_head_series{pod="prometheus-0"})');
     progress.say(`Prometheus has ${series?.value} series`);
   });

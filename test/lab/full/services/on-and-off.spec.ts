@@ -74,7 +74,7 @@ describe("services of a running cluster", () => {
     assert(all);
     const { logs, backup, samples, monitoring } = all;
     await upWith({ logs, backup, samples, monitoring });
-    await eventually(120, () => assertTargets(3, { nodes: 3, balancers: 3 }));
+    await eventually(120, assertTargets);
     assert.deepEqual(Object.keys(await upWith({})), ["same"]);
     assert.deepEqual(await programs(), running);
   });

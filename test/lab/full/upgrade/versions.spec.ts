@@ -5,6 +5,7 @@ import { inSample, withClientsDuringFaults } from "../../support/clients";
 import { COMPACT_WITH_WORKER, MASTERS, withCluster } from "../../support/cluster";
 import { kubectl } from "../../support/kubectl";
 import { lab, up } from "../../support/lab";
+import { preview } from "../../support/preview";
 import { assertVersion, configureVersion, cordoned, stagesOf } from "../../support/upgrade";
 
 // The only cluster with the oldest minor version. versions-stopped.spec.ts goes on with it.
@@ -13,6 +14,8 @@ describe("a compact cluster with a worker, from Kubernetes 1.35.8 to 1.36.4", ()
 
   it("is upgraded without a failed request to the sample, and keeps the operator's cordon", async () => {
     await configureVersion("1.36.4");
+    // The two versions have different pause images.
+    assert.match(await preview(), /w1: kubelet, containerd; drained/);
     await kubectl("cordon", "w1");
     await openSample(lab);
     const { experience } = await withClientsDuringFaults(up);
