@@ -69,7 +69,7 @@ describe("masters with stacked etcd that lose their data", () => {
     this.timeout(scaled(300) * 1000);
     const { code, output } = await ha("etcd", "rejoin", "m1", "--yes");
     assert.equal(code, 0, output);
-    await eventually(60, () => runOn("m1", "curl -fsSk https://127.0.0.1:6443/readyz"));
+    await eventually(60, () => runOn("m1", "curl -fsSk https://192.168.10.101:6443/readyz"));
   });
 
   it("are rebuilt as the old cluster on new hosts, from the newest snapshot in the remote store", async function () {
