@@ -9,7 +9,7 @@ class Any extends pulumi.CustomResource {}
 class Component extends pulumi.ComponentResource {}
 
 /** Types that are created as resources. Providers of all other types would refuse them, or search for a chart, before the policies run. */
-const RESOURCES = /^(command:|kubernetes:(?!helm))/;
+const RESOURCES = /^kubernetes:(?!helm)/;
 
 const provider = new kubernetes.Provider("nowhere", { kubeconfig: "{}" });
 
