@@ -33,12 +33,7 @@ const text = (description: string): Property => ({ type: "string", description }
 /** Untyped, so that no SDK renames or drops a key on the way to the stack's outputs. */
 const opaque = (description: string): Property => ({ $ref: "pulumi.json#/Any", description });
 
-const PASSWORDS = {
-  grafanaPassword: text("Password of Grafana's user `admin`; secret, absent without Grafana."),
-  backupRepositoryPassword: text(
-    "Password that encrypts the backups of volumes; secret, absent without the backup.",
-  ),
-};
+const grafanaPassword = text("Password of Grafana's user `admin`; secret, absent without Grafana.");
 
 const CLUSTER_OUTPUTS: Record<keyof ClusterOutputs | "clusterId", Property> = {
   access: opaque("Hosts and ssh key, for the next run and `ha`; secret. Export it as `access`."),
@@ -50,7 +45,7 @@ const CLUSTER_OUTPUTS: Record<keyof ClusterOutputs | "clusterId", Property> = {
   statsPassword: text(
     "Password of the user `admin` of the load balancers' statistics page; secret, absent with an external load balancer.",
   ),
-  ...PASSWORDS,
+  grafanaPassword,
   backupRepositoryPassword: text(
     "Password that encrypts the backups of volumes; secret, absent unless the backup is on or has been.",
   ),
@@ -86,7 +81,12 @@ export function packageSchema(): PackageSchema {
       },
     },
     requiredInputs: ["services"],
-    properties: PASSWORDS,
+    properties: {
+      grafanaPassword,
+      backupRepositoryPassword: text(
+        "Password that encrypts the backups of volumes; secret, absent without the backup.",
+      ),
+    },
   };
   const versioned = { respectSchemaVersion: true };
   return {

@@ -53,7 +53,6 @@ phase_apply() {
       rm -rf "$ETCD_DATA/member"
       etcd_configure "${param[members]}"
       cluster_join "$(member_addresses)"
-      etcd_note
     elif etcd_changed && ! retry 10 1 etcd_healthy; then
       # Its restart disturbs nobody, and the change may be what repairs it.
       etcd_configure "${param[members]}"
