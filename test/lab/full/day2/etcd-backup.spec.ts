@@ -72,9 +72,9 @@ describe("the backup of etcd, with a bucket as its remote store", () => {
   });
 
   it("detects a damaged copy", async () => {
-    const pack = "find etcd/data -type f -size +100k | xargs ls -t | head -n 1";
+    // Every pack with data, as restic cuts each repository's files at other places, and the newest copy may use any of them.
     await REMOTE_BUCKET.runInFolder(
-      `printf damaged | dd of="$(${pack})" bs=1 seek=5000 conv=notrunc 2>/dev/null`,
+      "for pack in $(find etcd/data -type f -size +10k); do printf damaged | dd of=$pack bs=1 seek=5000 conv=notrunc status=none; done",
     );
     assert.match(
       await errorOf("e2", `${PROGRAM} verify`),
