@@ -19,6 +19,7 @@ node_stage() {
     note_data_links
     claim
   fi
+  note_earlier_volumes
   step "egress" host_egress
   step "packages" ensure_packages conntrack=conntrack iptables=iptables ipset=ipset socat=socat jq=jq
   step "manifest" fetch_manifest

@@ -39,9 +39,23 @@ wipe_fstab() {
   rm -f "$ORIGINALS"/%etc%fstab.*
 }
 
+# note_earlier_volumes: notes the directory of local volumes when the node first gets it, with the volumes that another cluster has left there.
+# A running node without the note was built by an earlier release, so the volumes there are its own.
+note_earlier_volumes() {
+  local noted volumes=()
+  if read_note noted earlier-volumes; then
+    ! grep -qxF -- "${LOCAL_PATH:-}" <<<"$noted" || return 0
+  fi
+  if [ -n "${LOCAL_PATH:-}" ] && { [ -e "$STATE_DIR/earlier-volumes" ] || ! node_is_built; }; then volumes=("$LOCAL_PATH"/pvc-*); fi
+  printf '%s\n' "$noted" "${LOCAL_PATH:-}" "${volumes[@]}" | put_file "$STATE_DIR/earlier-volumes" 0600
+}
+
 # wipe_local_volumes: deletes the local volumes of this node, and no other files in their directory.
 wipe_local_volumes() {
-  rm -rf "${LOCAL_PATH:?}"/pvc-*
+  local volume
+  for volume in "${LOCAL_PATH:?}"/pvc-*; do
+    grep -qsxF -- "$volume" "$STATE_DIR/earlier-volumes" || rm -rf "$volume"
+  done
   rmdir --ignore-fail-on-non-empty "$LOCAL_PATH" 2>/dev/null || true
 }
 
