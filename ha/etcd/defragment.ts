@@ -1,7 +1,7 @@
-import type { Progress } from "../shared/progress";
 import { etcdctl, statusOf, type MemberStatus } from "./member";
 import type { Remote } from "../../components/host/remote";
 import { retry } from "../../components/host/retry";
+import type { Reporter } from "../../components/steps/reporter";
 
 /** Seconds within which a member must be healthy again before the next one is defragmented. */
 const HEALTHY_SECONDS = 60;
@@ -21,7 +21,7 @@ export function leaderLast(members: readonly Member[]): Member[] {
  * Defragments one member after the other, because a member answers no requests meanwhile; each must be healthy again before the next.
  * The leader first moves its leadership to another member.
  */
-export async function defragment(members: readonly Member[], progress: Progress): Promise<void> {
+export async function defragment(members: readonly Member[], progress: Reporter): Promise<void> {
   for (const { remote, status } of leaderLast(members)) {
     const { name } = remote.host;
     const next = members.find((member) => member.remote !== remote);
@@ -36,25 +36,6 @@ export async function defragment(members: readonly Member[], progress: Progress)
     const now = await statusOf(remote);
     progress.say(`  ${name}: ${status.sizeMib.toFixed(1)} MiB before, ${now.sizeMib.toFixed(1)} MiB now`);
   }
-}
-
-/**
- * Ends the alarm NOSPACE, during which etcd refuses writes: compacts the history, then defragments the members to free its space.
- * Returns a member's status afterwards.
- */
-export async function endNoSpace(members: readonly Member[], progress: Progress): Promise<MemberStatus> {
-  const [first] = members;
-  if (!first) throw new Error("etcd has no members");
-  const { revision } = await statusOf(first.remote);
-  await progress.stage(`compact the history before revision ${revision}`, () =>
-    etcdctl(first.remote, `compact ${revision} --physical --command-timeout=600s`).catch((error: unknown) => {
-      // An earlier run may have compacted the same revision: during the alarm there are no new ones.
-      if (!String(error).includes("has been compacted")) throw error;
-    }),
-  );
-  await defragment(members, progress);
-  await etcdctl(first.remote, "alarm disarm");
-  return statusOf(first.remote);
 }
 
 /** Waits until every member answers, one of them is the leader, and none is more than 1000 log entries behind. */

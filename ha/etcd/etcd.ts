@@ -1,5 +1,6 @@
 import { Option, type Command } from "commander";
-import { defragment, endNoSpace, leaderLast, type Member } from "./defragment";
+import { alarmsOn, describeAlarm, endAlarms } from "./alarms";
+import { defragment, leaderLast, type Member } from "./defragment";
 import { messageOf } from "../shared/errors";
 import { statusOf, type QueriedMember, type MemberStatus } from "./member";
 import { withHosts, type Hosts } from "../shared/hosts";
@@ -95,10 +96,13 @@ function reasonOf(error: unknown): string {
   return error.stderr.split("\n").at(-1) ?? error.message;
 }
 
-async function status(members: QueriedMember[], { json }: Options): Promise<void> {
+async function status(members: QueriedMember[], { json }: Options, progress: Progress): Promise<void> {
   const list = members.map(({ remote, ...rest }) => ({ name: remote.host.name, ...rest }));
   process.stdout.write(json ? `${JSON.stringify(list, null, 2)}\n` : memberTable(list));
-  if (members.some((member) => !member.status || member.status.alarms.length > 0)) process.exitCode = 2;
+  const raised = alarmsOn(members);
+  for (const alarm of raised.filter(({ host }) => host === undefined))
+    progress.say(`${describeAlarm(alarm)}. Next: ha etcd alarms`);
+  if (raised.length > 0 || members.some((member) => !member.status)) process.exitCode = 2;
 }
 
 async function defrag(queried: QueriedMember[], { dryRun }: Options, progress: Progress): Promise<void> {
@@ -108,20 +112,20 @@ async function defrag(queried: QueriedMember[], { dryRun }: Options, progress: P
 }
 
 async function alarms(queried: QueriedMember[], { fix, dryRun }: Options, progress: Progress): Promise<void> {
-  const raised = queried.flatMap(({ remote, status: own }) =>
-    (own?.alarms ?? []).map((alarm) => ({ alarm, text: `${remote.host.name}: ${alarm}` })),
-  );
-  process.stdout.write(`${raised.map(({ text }) => text).join("\n") || "no alarms"}\n`);
+  const raised = alarmsOn(queried);
+  process.stdout.write(`${raised.map(describeAlarm).join("\n") || "no alarms"}\n`);
   if (raised.length === 0) return;
   process.exitCode = 2;
-  const other = raised.find(({ alarm }) => alarm !== "NOSPACE");
-  if (other) throw new Error(`--fix ends only NOSPACE, not ${other.text}. Next: ha etcd status`);
+  const other = raised.find(({ alarm, host }) => alarm !== "NOSPACE" && host !== undefined);
+  if (other) throw new Error(`--fix ends only NOSPACE, not ${describeAlarm(other)}. Next: ha etcd status`);
   if (dryRun) {
-    process.stdout.write("compact the history\n");
-    printPlan(allUp(queried));
+    if (raised.some(({ alarm }) => alarm === "NOSPACE")) {
+      process.stdout.write("compact the history\n");
+      printPlan(allUp(queried));
+    }
     process.stdout.write("end the alarm\n");
   } else if (fix) {
-    const { text, tight } = roomLeft(await endNoSpace(allUp(queried), progress));
+    const { text, tight } = roomLeft(await endAlarms(allUp(queried), raised, progress));
     process.exitCode = tight ? 1 : 0;
     process.stdout.write(`The alarm has ended.${text}\n`);
   } else {

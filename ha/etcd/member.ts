@@ -24,6 +24,8 @@ export interface MemberStatus {
   readonly latencyMs?: number;
   /** Alarms of this member, such as NOSPACE, and its errors, such as "etcdserver: no leader". */
   readonly alarms: readonly string[];
+  /** Alarms that other members have raised, by their ids; absent without any. */
+  readonly otherAlarms?: readonly { readonly id: string; readonly alarm: string }[];
 }
 
 /** A member with its status, or with the reason why the status is unknown. */
@@ -74,12 +76,19 @@ export function readStatus(status: string, health = ""): MemberStatus {
     errors = [],
     ...rest
   } = first.Status;
-  const id = header.member_id;
+  const id = hexadecimal(header.member_id);
+  // Each member lists the alarms of all, as "memberID:123 alarm:NOSPACE".
+  const listed = errors.map((text) => {
+    const [, owner = header.member_id, alarm = text] = /^memberID:(\d+) alarm:(\w+)/.exec(text) ?? [];
+    return { id: hexadecimal(owner), alarm };
+  });
+  const own = listed.filter((one) => one.id === id).map(({ alarm }) => alarm);
+  const otherAlarms = listed.filter((one) => one.id !== id);
   const took = /"took":"([\d.]+)(µs|ms|s)"/.exec(health);
   const unit = { µs: 0.001, ms: 1, s: 1000 }[took?.[2] ?? ""];
   return {
-    id: BigInt(id).toString(16),
-    leads: leader === id,
+    id,
+    leads: leader === header.member_id,
     version,
     sizeMib: dbSize / MIB,
     usedPercent: Math.round((100 * dbSizeInUse) / dbSize),
@@ -90,14 +99,11 @@ export function readStatus(status: string, health = ""): MemberStatus {
     index: rest.raftAppliedIndex ?? 0,
     revision: header.revision ?? 0,
     ...(unit !== undefined && { latencyMs: Number(took?.[1]) * unit }),
-    alarms: [...(rest.isLearner === true ? ["learner, without a vote"] : []), ...alarmsOf(errors, id)],
+    alarms: [...(rest.isLearner === true ? ["learner, without a vote"] : []), ...own],
+    ...(otherAlarms.length > 0 && { otherAlarms }),
   };
 }
 
-/** The alarms of one member: each member lists those of all members, as "memberID:123 alarm:NOSPACE". */
-function alarmsOf(errors: readonly string[], id: string): string[] {
-  return errors.flatMap((text) => {
-    const [, owner, alarm] = /^memberID:(\d+) alarm:(\w+)/.exec(text) ?? [];
-    return alarm === undefined ? [text] : owner === id ? [alarm] : [];
-  });
+function hexadecimal(id: string): string {
+  return BigInt(id).toString(16);
 }

@@ -38,7 +38,9 @@ export async function rejoin(
     progress.say(`the member on ${name} has not rejoined yet. Next: run ha etcd rejoin ${name} again`);
     throw error;
   }
-  process.exitCode = 0;
+  const raised = members.some(({ status }) => status?.otherAlarms !== undefined);
+  if (raised) progress.say("etcd keeps its alarm, and refuses writes. Next: ha etcd alarms --fix");
+  process.exitCode = raised ? 1 : 0;
 }
 
 /** The member on the named host. @throws if too few other members are healthy for a quorum */

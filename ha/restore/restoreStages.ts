@@ -6,6 +6,8 @@ import type { Remote } from "../../components/host/remote";
 import type { ReachableHosts } from "./restoreHosts";
 import { afterRestore } from "../../components/steps/converge";
 import type { Interrupted } from "../backup/snapshots";
+import { alarmsOn, endAlarms } from "../etcd/alarms";
+import { statusOf } from "../etcd/member";
 import { copyTo, type Source } from "../backup/snapshotSource";
 
 /** Copies the snapshot to every member and creates the new data from it there, next to the old data. */
@@ -62,6 +64,10 @@ export async function start(
   await progress.stage("etcd started, every member healthy", () =>
     hosts.each((member) => runPhase(member, "restore_start"), members),
   );
+  // A snapshot has the alarms of its time, under the ids of members that are gone now.
+  const started = await hosts.each(async (remote) => ({ remote, status: await statusOf(remote) }), members);
+  const alarms = alarmsOn(started).filter(({ host, alarm }) => host === undefined || alarm === "NOSPACE");
+  if (alarms.length > 0) await endAlarms(started, alarms, progress);
   const [first] = masters;
   if (!first) return;
   // Not the stack's: its output has the old CA if `up` has failed in a rotation.

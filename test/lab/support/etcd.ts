@@ -9,6 +9,17 @@ export function etcdctl(host: string, command: string): Promise<string> {
   return runOn(host, `${ETCDCTL_ENV}; etcdctl ${command}`);
 }
 
+/** Raises an alarm in the name of this host's member of external etcd. */
+export async function raiseAlarm(host: string, alarm: "NOSPACE" | "CORRUPT"): Promise<void> {
+  const [, memberID] = /"member_id":(\d+)/.exec(await etcdctl(host, "endpoint status -w json")) ?? [];
+  const request = JSON.stringify({ action: "ACTIVATE", memberID, alarm });
+  await runOn(
+    host,
+    `cd /etc/etcd/pki; curl -fsS --cacert ca.crt --cert admin.crt --key admin.key -d '${request}' https://127.0.0.1:2379/v3/maintenance/alarm`,
+  );
+  assert.match(await etcdctl(host, "alarm list"), new RegExp(alarm));
+}
+
 /** Changes etcd's quota by an `up`, which may run commands on etcd's hosts only. @param quotaGiB undefined for the default */
 export async function upWithQuota(quotaGiB: number | undefined): Promise<void> {
   await editConfig((cluster) => {

@@ -33,7 +33,7 @@ describe("start and restart of an etcd member", () => {
   // The config has another path, and nothing is tried twice.
   const SHORTER = `
     etcd_files() { sha256sum /var/etcd/etcd.yaml ${UNIT} "$STATE_DIR/installed/etcd" | sha256sum; }
-    etcd_ctl() { etcdctl "$@"; }
+    member_ctl() { etcdctl "$@"; }
     etcd_install() { :; }
     etcd_configure() { echo "\${config:-config}" | put_file /var/etcd/etcd.yaml 0644; }
     etcd_changed() { [ "$(etcd_files)" != "$(cat ${NOTED})" ]; }

@@ -232,11 +232,7 @@ member_owner() {
   echo etcd:etcd
 }
 
+# etcd_healthy: true if a quorum confirms a read. Not `endpoint health`, which fails under the alarm NOSPACE, when a higher quota may be the repair.
 etcd_healthy() {
-  etcd_ctl endpoint health
-}
-
-etcd_ctl() {
-  # shellcheck disable=SC1091
-  (set -a && . /etc/etcd/etcdctl.env && etcdctl "$@" >/dev/null 2>&1)
+  member_ctl get health >/dev/null 2>&1
 }

@@ -219,7 +219,8 @@ phase_restore_swap() {
 phase_restore_start() {
   [ ! -e "$RESTORE_UNUSED" ] || mv -f "$RESTORE_UNUSED" "$RESTORE_STARTED"
   member_start
-  retry 120 0.2 member_ctl endpoint health || die "the restored member does not become healthy" \
+  # It needs a quorum. Unlike `endpoint health` it passes under an alarm of the snapshot, which `ha` ends next.
+  retry 120 0.2 member_ctl alarm list || die "the restored member does not become healthy" \
     "its peers can't be reached on 2380, or don't run" "read etcd's log on this host, then ha restore again"
 }
 

@@ -2,7 +2,7 @@ import { strict as assert } from "node:assert";
 import { ETCDCTL_ENV, MEMBERS } from "../../../../lab/hostCommands";
 import * as hosts from "../../../../lab/hosts/hosts";
 import { EXTERNAL, withCluster } from "../../support/cluster";
-import { etcdctl } from "../../support/etcd";
+import { etcdctl, raiseAlarm } from "../../support/etcd";
 import { ha, health } from "../../support/ha";
 import { lab, runOn } from "../../support/lab";
 import { eventually } from "../../support/timeouts";
@@ -145,5 +145,19 @@ describe("ha etcd", () => {
       await etcdctl("e1", "del ha-test");
       await restartWith("mv /etc/etcd/etcd.yaml.test /etc/etcd/etcd.yaml");
     }
+  });
+
+  it("alarms --fix ends the alarm that a corrupted member leaves behind after its rejoin", async () => {
+    await raiseAlarm("e2", "CORRUPT");
+    const rejoined = await ha("etcd", "rejoin", "e2", "--yes");
+    assert.equal(rejoined.code, 1, rejoined.output);
+    assert.match(rejoined.output, /Next: ha etcd alarms --fix/);
+    assert.match(await fill(1), /corrupt cluster/);
+    const { code, output } = await ha("etcd", "alarms", "--fix");
+    assert.equal(code, 0, output);
+    assert.match(output, /has left: CORRUPT/);
+    assert.match(await fill(1), /OK/);
+    await etcdctl("e1", "del ha-test");
+    await assertFailures([]);
   });
 });

@@ -5,7 +5,7 @@ import { CHECK_IMAGE } from "../../../../components/spec/artifacts";
 import { inLabNetwork } from "../../../../lab/lab";
 import { readState } from "../../../../lab/up";
 import { EXTERNAL, withCluster } from "../../support/cluster";
-import { loseEtcd } from "../../support/etcd";
+import { loseEtcd, raiseAlarm } from "../../support/etcd";
 import { withoutBackupTimers } from "../../support/etcdBackup";
 import { startHa } from "../../support/ha";
 import { apply, createNamespace, kubectl, NODES, waitFor, waitForNodes } from "../../support/kubectl";
@@ -133,8 +133,9 @@ describe("etcd that has lost all its data", () => {
     await assertUpChangesNothing();
   });
 
-  it("is restored by a second run after the first was killed with the API and etcd stopped", async function () {
+  it("is restored by a second run after the first was killed with the API and etcd stopped, from a snapshot with an alarm", async function () {
     this.timeout(scaled(400) * 1000);
+    await raiseAlarm("e1", "NOSPACE");
     await takeSnapshot();
     await loseEtcd();
     const first = await startHa("restore", "--yes");
@@ -144,6 +145,7 @@ describe("etcd that has lost all its data", () => {
     // If the killed run had already started etcd, the second one only completes it.
     assert.equal(code, output.includes("It is completed now, and no write is lost") ? 1 : 0, output);
     assert((await configMaps()).includes("configmap/older"));
+    await createConfigMap("writable");
     await waitForNodes();
   });
 });
