@@ -52,7 +52,7 @@ async function requireBuilt(remote: Remote): Promise<void> {
   if (state === "none" || state === "begun")
     throw new AdvisedError({
       seen: `${name} is not part of the cluster, although this state has built it. Likely cause: someone has removed it with another copy of the state`,
-      next: `get the newest config and state; or write \`lost: true\` into its entry and run pulumi up, then delete \`lost: true\`, and it joins again`,
+      next: `get the newest config and state; or write \`lost: true\` into its entry and run pulumi up, delete the entry and run pulumi up, then add it again`,
     });
 }
 

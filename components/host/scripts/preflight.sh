@@ -184,7 +184,7 @@ claim() {
 require_claim() {
   [ -e "$STATE_DIR/cluster" ] || die "this host was wiped, but the stack's state takes it for prepared" \
     "its entry was put back after a pulumi up that ended during the wipe" \
-    "write 'lost: true' into the entry of ${param[host]} and run pulumi up; then delete 'lost: true', and it joins again"
+    "write 'lost: true' into the entry of ${param[host]} and run pulumi up; delete the entry and run pulumi up; then add it again"
 }
 
 # has_other_role: true if another role has claimed this host too; sets `other_state` to the directory with its notes.

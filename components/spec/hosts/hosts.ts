@@ -107,12 +107,14 @@ export const hostRules: readonly Rule[] = [
   ...labelRules,
 ];
 
-/** Only a living cluster can have lost hosts. */
+const NOT_BUILT =
+  "delete the host's entry; after ha adopt, follow docs/operations/interrupted-up.md#a-host-is-lost-too";
+
+/** Only a running cluster can have lost hosts. */
 function* lostHosts({ hosts }: ClusterConfig, living: boolean): Generator<RuleProblem> {
   if (living) return;
   for (const [i, { lost }] of hosts.entries())
-    if (lost === true)
-      yield error(`hosts[${i}].lost`, lost, "in a cluster that is not built yet", "delete the host's entry");
+    if (lost === true) yield error(`hosts[${i}].lost`, lost, "in a cluster that is not built yet", NOT_BUILT);
 }
 
 /** No two hosts share a name or an address. A replacement may have the address of a lost host. */
