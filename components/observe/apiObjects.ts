@@ -3,6 +3,7 @@ import { CORDONED_ANNOTATION, OWN_NAMESPACE, REMOVED_ANNOTATION } from "../spec/
 import type { Kube } from "./kube";
 import {
   conditionOf,
+  isReady,
   type ApiObject,
   type Budget,
   type Controller,
@@ -110,7 +111,7 @@ export function podOf(object: PodObject): Pod {
     node: object.spec.nodeName ?? "",
     labels,
     owner: ownerReferences.find(({ controller }) => controller === true),
-    ready: conditionOf(object, "Ready") === "True",
+    ready: isReady(object),
     ending: deletionTimestamp !== undefined,
   };
 }

@@ -1,73 +1,29 @@
-/** Objects of Kubernetes, with the further fields that the checks read. */
-import type { Condition, Labels, Metadata, NodeObject } from "./objects";
-
-/** Any object. */
-export interface Dated {
-  readonly metadata: Metadata & { readonly creationTimestamp?: string; readonly generation?: number };
-}
-
-/** A Node. */
-export type FullNode = NodeObject & { readonly status?: { readonly allocatable?: Labels } };
+/** The objects of Kubernetes that only the checks read, and what they ask of all objects. */
+import type {
+  ApiObject,
+  Container,
+  Controller,
+  Labels,
+  Metadata,
+  NodeObject,
+  PodObject,
+  Reason,
+} from "./objects";
 
 /** A node's entry in the metrics API. */
-export type Usage = Dated & { readonly usage: Labels };
-
-type Reason = Pick<Condition, "reason" | "message">;
-
-/** The status of a container. */
-export interface Container {
-  readonly name: string;
-  readonly image: string;
-  readonly ready?: boolean;
-  readonly state?: { readonly waiting?: Reason; readonly terminated?: Reason; readonly running?: object };
-}
-
-/** The spec of a pod, or of a template for pods. */
-export interface Placement {
-  readonly nodeName?: string;
-  readonly containers?: readonly { readonly image: string }[];
-  readonly affinity?: {
-    readonly podAntiAffinity?: { readonly requiredDuringSchedulingIgnoredDuringExecution?: object[] };
-  };
-}
-
-/** A Pod. */
-export interface FullPod extends Dated {
-  readonly spec: Placement;
-  readonly status: {
-    readonly phase?: string;
-    readonly podIP?: string;
-    readonly conditions?: readonly Condition[];
-    readonly initContainerStatuses?: readonly Container[];
-    readonly containerStatuses?: readonly Container[];
-  };
-}
+export type Usage = ApiObject & { readonly usage: Labels };
 
 /** A DaemonSet, Deployment or StatefulSet. */
-export interface PodSet extends Dated {
+export interface PodSet extends Controller {
   /** In lower case, as kubectl takes it. */
   readonly kind: string;
-  readonly spec: {
-    readonly replicas?: number;
-    readonly updateStrategy?: { readonly type?: string };
-    readonly template?: { readonly spec?: Placement };
-  };
-  readonly status: Readonly<Partial<Record<string, number>>>;
-}
-
-/** A Lease. */
-export interface Lease extends Dated {
-  readonly spec: { holderIdentity?: string; renewTime?: string; leaseDurationSeconds?: number };
 }
 
 /** A volume, or a claim. */
-export type Phased = Dated & { readonly status?: { readonly phase?: string } };
-
-/** A PodDisruptionBudget. */
-export type FullBudget = Dated & { readonly status?: Readonly<Partial<Record<string, number>>> };
+export type Phased = ApiObject & { readonly status?: { readonly phase?: string } };
 
 /** An Event. */
-export interface Event extends Dated, Reason {
+export interface Event extends ApiObject, Reason {
   readonly type?: string;
   readonly involvedObject: Metadata;
   readonly lastTimestamp?: string | null;
@@ -77,7 +33,7 @@ export interface Event extends Dated, Reason {
 }
 
 /** All containers of a pod, the init containers first. */
-export function containersOf({ status }: FullPod): Container[] {
+export function containersOf({ status = {} }: PodObject): Container[] {
   return [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
 }
 
@@ -87,7 +43,7 @@ export function timeOf({ lastTimestamp, eventTime, metadata }: Event): number {
 }
 
 /** Seconds since an object was created. */
-export function ageOf({ metadata }: Dated, now: number): number {
+export function ageOf({ metadata }: ApiObject, now: number): number {
   return (now - Date.parse(metadata.creationTimestamp ?? "")) / 1000;
 }
 

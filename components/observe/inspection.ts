@@ -8,6 +8,7 @@ import { backendsDown } from "./backends";
 import { certificateOf, CERTIFICATES_SCRIPT, certificatesIn, type Certificate } from "./certificates";
 import type * as api from "./inspectedObjects";
 import { attempt, relayed, timeThere, type Inspector, type Read } from "./inspector";
+import type { ApiObject, Budget, Lease, NodeObject, PodObject } from "./objects";
 import type { Observation } from "./observation";
 
 /** What to look at. */
@@ -97,10 +98,10 @@ async function readObjects(from: Inspector, scope: Scope) {
   const readUsage = async (): Promise<api.Usage[]> =>
     (JSON.parse(await relayed(kube, "/apis/metrics.k8s.io/v1beta1/nodes")) as { items: api.Usage[] }).items;
   // First alone: if the API does not answer, nothing else is tried.
-  const nodes = await kube.list<api.FullNode>("/api/v1/nodes");
+  const nodes = await kube.list<NodeObject>("/api/v1/nodes");
   const [leases, pods, sets, tokens, labels, usage, workloads] = await Promise.all([
-    kube.list<api.Lease>("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases"),
-    own<api.FullPod>("/api/v1", "pods"),
+    kube.list<Lease>("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases"),
+    own<PodObject>("/api/v1", "pods"),
     Promise.all(["daemonset", "deployment", "statefulset"].map(setsOf)),
     attempt(readTokens(from)),
     wants.labels ? attempt(readPendingLabels(from)) : undefined,
@@ -112,7 +113,7 @@ async function readObjects(from: Inspector, scope: Scope) {
 
 /** The tokens of joins, without their secrets. */
 async function readTokens({ kube }: Inspector): Promise<{ id: string; expires: string }[]> {
-  const secrets = await kube.list<api.Dated & { data?: { expiration?: string } }>(
+  const secrets = await kube.list<ApiObject & { data?: { expiration?: string } }>(
     "/api/v1/namespaces/kube-system/secrets",
     { fieldSelector: "type=bootstrap.kubernetes.io/token" },
   );
@@ -137,10 +138,10 @@ async function readUserWorkloads(from: Inspector, scope: Scope) {
   const [alerts, dns, pods, volumes, claims, budgets, events, backends] = await Promise.all([
     scope.namespaces.includes(MONITORING_NAMESPACE) ? attempt(readAlerts(from, scope)) : undefined,
     attempt(askDns(from, scope)),
-    list<api.FullPod>("/api/v1/pods", `status.phase!=Succeeded,status.phase!=Failed${others}`),
+    list<PodObject>("/api/v1/pods", `status.phase!=Succeeded,status.phase!=Failed${others}`),
     list<api.Phased>("/api/v1/persistentvolumes"),
     list<api.Phased>("/api/v1/persistentvolumeclaims"),
-    list<api.FullBudget>("/apis/policy/v1/poddisruptionbudgets"),
+    list<Budget>("/apis/policy/v1/poddisruptionbudgets"),
     list<api.Event>("/api/v1/events", "type=Warning"),
     attempt(backendsDown(from.kube, true)),
   ]);

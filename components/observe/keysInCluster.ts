@@ -5,7 +5,7 @@ import { TRUSTED_NAMESPACES } from "../spec/wellKnown";
 import type { HostKeys, KeysInCluster, KeysSeen } from "./keyFacts";
 import { caIds, keysOfSecrets, keysOn, signerOfToken } from "./keys";
 import type { Kube } from "./kube";
-import type { ApiObject, Labels, Metadata } from "./objects";
+import type { ApiObject, Controller, Labels, PodObject } from "./objects";
 import type { RunningCluster } from "./runningCluster";
 
 /** The ConfigMap from which a joining node takes the cluster's CA. */
@@ -34,22 +34,8 @@ export interface WithData extends ApiObject {
 }
 
 /** A Deployment, DaemonSet or StatefulSet, with its path. */
-export interface Workload {
+export interface Workload extends Controller {
   readonly path: string;
-  readonly metadata: Metadata & { readonly generation?: number };
-  readonly spec: {
-    readonly replicas?: number;
-    readonly template: {
-      readonly metadata?: Partial<Metadata>;
-      readonly spec?: { readonly automountServiceAccountToken?: boolean };
-    };
-  };
-  readonly status?: Readonly<Partial<Record<string, number>>>;
-}
-
-interface PodObject {
-  readonly metadata: Metadata & { readonly creationTimestamp: string };
-  readonly spec: { readonly volumes?: readonly object[] };
 }
 
 /** The annotation of a pod template by which it restarts for a key. */
@@ -79,7 +65,7 @@ export async function addOnsOf(kube: Kube, key: keyof typeof ADD_ONS): Promise<W
   for (const namespace of ADD_ONS[key])
     for (const kind of ["daemonsets", "deployments", "statefulsets"]) {
       const path = `/apis/apps/v1/namespaces/${namespace}/${kind}`;
-      for (const one of await kube.list<Workload>(path))
+      for (const one of await kube.list<Controller>(path))
         found.push({ ...one, path: `${path}/${one.metadata.name}` });
     }
   return found.filter(({ spec }) => spec.template.spec?.automountServiceAccountToken !== false);
@@ -152,6 +138,7 @@ async function podsBefore(kube: Kube, time: string, scope = ""): Promise<string[
   for await (const page of kube.pages<PodObject>(`/api/v1${scope}/pods`, running))
     for (const { metadata, spec } of page)
       if (
+        metadata.creationTimestamp !== undefined &&
         metadata.creationTimestamp < time &&
         metadata.deletionTimestamp === undefined &&
         JSON.stringify(spec.volumes ?? []).includes('"kube-root-ca.crt"')

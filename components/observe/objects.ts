@@ -25,6 +25,8 @@ export interface Metadata {
   readonly generateName?: string;
   readonly labels?: Labels;
   readonly annotations?: Labels;
+  readonly generation?: number;
+  readonly creationTimestamp?: string;
   readonly deletionTimestamp?: string;
   readonly resourceVersion?: string;
   readonly ownerReferences?: readonly {
@@ -39,12 +41,16 @@ export interface ApiObject {
   readonly metadata: Metadata;
 }
 
-/** A condition in an object's status. */
-export interface Condition {
-  readonly type: string;
-  readonly status: string;
+/** Why something is as it is, in Kubernetes' own words. */
+export interface Reason {
   readonly reason?: string;
   readonly message?: string;
+}
+
+/** A condition in an object's status. */
+export interface Condition extends Reason {
+  readonly type: string;
+  readonly status: string;
 }
 
 /** A taint of a node. */
@@ -60,6 +66,7 @@ export interface NodeObject extends ApiObject {
   readonly status?: {
     readonly conditions?: readonly Condition[];
     readonly addresses?: readonly { readonly type: string; readonly address: string }[];
+    readonly allocatable?: Labels;
     readonly nodeInfo?: { readonly kubeletVersion: string; readonly containerRuntimeVersion: string };
   };
 }
@@ -68,6 +75,7 @@ export interface NodeObject extends ApiObject {
 export interface PodSpec {
   readonly nodeName?: string | undefined;
   readonly priorityClassName?: string;
+  readonly automountServiceAccountToken?: boolean;
   readonly nodeSelector?: Labels;
   readonly tolerations?: readonly (Partial<Taint> & { readonly operator?: string })[];
   readonly volumes?: readonly { readonly name: string }[];
@@ -79,7 +87,16 @@ export interface PodSpec {
         readonly nodeSelectorTerms: readonly Selector[];
       };
     };
+    readonly podAntiAffinity?: { readonly requiredDuringSchedulingIgnoredDuringExecution?: object[] };
   };
+}
+
+/** The status of a container. */
+export interface Container {
+  readonly name: string;
+  readonly image: string;
+  readonly ready?: boolean;
+  readonly state?: { readonly waiting?: Reason; readonly terminated?: Reason; readonly running?: object };
 }
 
 /** A Pod. */
@@ -87,10 +104,10 @@ export interface PodObject extends ApiObject {
   readonly spec: PodSpec;
   readonly status?: {
     readonly phase?: string;
+    readonly podIP?: string;
     readonly conditions?: readonly Condition[];
-    readonly containerStatuses?: readonly {
-      readonly state?: { readonly waiting?: { readonly reason?: string; readonly message?: string } };
-    }[];
+    readonly initContainerStatuses?: readonly Container[];
+    readonly containerStatuses?: readonly Container[];
   };
 }
 
@@ -100,15 +117,42 @@ export interface Controller extends ApiObject {
     readonly replicas?: number;
     readonly selector?: Selector;
     readonly template: { readonly metadata?: Partial<Metadata>; readonly spec?: PodSpec };
+    readonly updateStrategy?: { readonly type?: string };
     readonly volumeClaimTemplates?: readonly ApiObject[];
   };
-  readonly status?: { readonly conditions?: readonly Condition[] };
+  readonly status?: {
+    readonly conditions?: readonly Condition[];
+    readonly observedGeneration?: number;
+    readonly replicas?: number;
+    readonly updatedReplicas?: number;
+    readonly readyReplicas?: number;
+    readonly availableReplicas?: number;
+    // A DaemonSet has these instead.
+    readonly desiredNumberScheduled?: number;
+    readonly updatedNumberScheduled?: number;
+    readonly numberReady?: number;
+    readonly numberAvailable?: number;
+  };
 }
 
 /** A PodDisruptionBudget. */
 export interface Budget extends ApiObject {
   readonly spec: { readonly selector?: Selector };
-  readonly status?: { readonly disruptionsAllowed?: number };
+  readonly status?: {
+    readonly disruptionsAllowed?: number;
+    readonly expectedPods?: number;
+    readonly currentHealthy?: number;
+    readonly desiredHealthy?: number;
+  };
+}
+
+/** A Lease. */
+export interface Lease extends ApiObject {
+  readonly spec: {
+    readonly holderIdentity?: string;
+    readonly renewTime?: string;
+    readonly leaseDurationSeconds?: number;
+  };
 }
 
 /** A PersistentVolume. */
@@ -152,6 +196,16 @@ export function conditionOf(
   type: string,
 ): string | undefined {
   return object.status?.conditions?.find((condition) => condition.type === type)?.status;
+}
+
+/** Whether a pod or a node is Ready. */
+export function isReady(object: PodObject | NodeObject): boolean {
+  return conditionOf(object, "Ready") === "True";
+}
+
+/** The names of the nodes that are not Ready. */
+export function unreadyNodes(nodes: readonly NodeObject[]): string[] {
+  return nodes.filter((node) => !isReady(node)).map(({ metadata }) => metadata.name);
 }
 
 /** Whether labels fit a selector. The operators Gt and Lt of node selectors count as NotIn. */

@@ -8,6 +8,7 @@ import type { Replicas } from "../observe/backends";
 import {
   conditionOf,
   idOf,
+  isReady,
   selects,
   tolerates,
   type ApiObject,
@@ -252,10 +253,6 @@ function fits({ spec }: PodObject, node: NodeObject): boolean {
 function isOn(nodes: readonly NodeObject[]): (pod: PodObject) => boolean {
   const names = new Set(nodes.map(({ metadata }) => metadata.name));
   return ({ spec }) => names.has(spec.nodeName ?? "");
-}
-
-function isReady(object: PodObject | NodeObject): boolean {
-  return conditionOf(object, "Ready") === "True";
 }
 
 function isEnding({ metadata }: PodObject): boolean {

@@ -176,13 +176,12 @@ export function encryptionKeysIn(yaml: string): string[] {
 }
 
 function isRolledOut({ metadata, spec, status = {} }: Workload): boolean {
-  const wanted = status["desiredNumberScheduled"] ?? spec.replicas ?? 0;
+  const wanted = status.desiredNumberScheduled ?? spec.replicas ?? 0;
   const counts =
     "desiredNumberScheduled" in status
-      ? ["updatedNumberScheduled", "numberAvailable"]
-      : ["replicas", "updatedReplicas", "availableReplicas"];
+      ? [status.updatedNumberScheduled, status.numberAvailable]
+      : [status.replicas, status.updatedReplicas, status.availableReplicas];
   return (
-    status["observedGeneration"] === metadata.generation &&
-    counts.every((one) => (status[one] ?? 0) === wanted)
+    status.observedGeneration === metadata.generation && counts.every((count) => (count ?? 0) === wanted)
   );
 }

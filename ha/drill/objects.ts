@@ -2,7 +2,7 @@
 import { AdvisedError } from "../../components/host/advisedError";
 import { until } from "../../components/host/retry";
 import type { Kube } from "../../components/observe/kube";
-import { conditionOf, type ApiObject, type PodObject } from "../../components/observe/objects";
+import { isReady, type ApiObject, type PodObject, type Volume } from "../../components/observe/objects";
 import { CHECK_IMAGE } from "../../components/spec/artifacts";
 import { dontRetain, dontRetainVolumeOf } from "../../components/steps/testVolumes";
 import type { Fault } from "./faults";
@@ -14,13 +14,6 @@ export const DRILL = "ha-kubernetes-drill";
 
 const NAMESPACES = "/api/v1/namespaces";
 const VOLUMES = "/api/v1/persistentvolumes";
-
-/** A pod of a drill. The message of its init container names the pod that first wrote to the volume. */
-export type DrillPod = PodObject & {
-  readonly status?: {
-    readonly initContainerStatuses?: readonly { state?: { terminated?: { message?: string } } }[];
-  };
-};
 
 /** Path of the pods of the Deployment that the fault hits. */
 export function hitPods(namespace: string): string {
@@ -50,13 +43,13 @@ export async function createObjects(
   for (const app of apps)
     await kube.create(`/apis/apps/v1/namespaces/${namespace}/deployments`, deployment(app, fault));
 
-  let pods: DrillPod[] = [];
+  let pods: PodObject[] = [];
   // Early, as a host deletes the namespace of a drill that was killed.
   let retains = fault.pod === "volume";
   const ready = async (): Promise<boolean> => {
-    pods = await kube.list<DrillPod>(`${core}/pods`);
+    pods = await kube.list<PodObject>(`${core}/pods`);
     retains &&= !(await dontRetainVolumeOf(kube, `${core}/persistentvolumeclaims/volume`));
-    return pods.filter((pod) => conditionOf(pod, "Ready") === "True").length >= apps.length;
+    return pods.filter(isReady).length >= apps.length;
   };
   if (!(await until(seconds, ready)))
     throw new AdvisedError({
@@ -92,9 +85,6 @@ export async function deleteObjects(kube: Kube, seconds: number): Promise<boolea
 
 /** Also those of killed drills. The name of the claim's namespace outlasts its labels. */
 async function dontRetainVolumes(kube: Kube): Promise<void> {
-  type Volume = ApiObject & {
-    spec: { claimRef?: { namespace: string; name: string }; persistentVolumeReclaimPolicy: string };
-  };
   const ofDrill = new RegExp(`^${DRILL}-[0-9a-f]{6}/volume$`);
   for (const { metadata, spec } of await kube.list<Volume>(VOLUMES))
     if (

@@ -1,7 +1,7 @@
 /** Looks at a cluster before a drill, and refuses one that has no redundancy to spare. */
 import { AdvisedError } from "../../components/host/advisedError";
 import { readWorkloads } from "../../components/observe/apiObjects";
-import { conditionOf, type ApiObject, type NodeObject } from "../../components/observe/objects";
+import { unreadyNodes, type ApiObject, type Lease, type NodeObject } from "../../components/observe/objects";
 import type { Service } from "../../components/observe/observation";
 import { servicesOf } from "../../components/plan/gate";
 import { hasRole } from "../../components/spec/hosts/roles";
@@ -11,9 +11,6 @@ import { exhaustedBudget, type Fault, type Situation } from "./faults";
 
 /** Path of the leases of the control plane's programs. */
 export const LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
-
-/** A Lease. */
-export type Lease = ApiObject & { readonly spec: { readonly holderIdentity?: string } };
 
 /** @throws if a part of the cluster is down */
 export async function lookAt(run: HaRun): Promise<Situation> {
@@ -30,8 +27,8 @@ export async function lookAt(run: HaRun): Promise<Situation> {
     kube.list<ApiObject>("/apis/storage.k8s.io/v1/storageclasses"),
   ]);
   const vip = balancers.flatMap(({ host }, i) => (addresses[i] ? host.name : []));
-  const down = nodes.filter((node) => conditionOf(node, "Ready") !== "True");
-  if (down.length > 0) throw refusal(`${down.map(({ metadata }) => metadata.name).join(", ")}: not Ready`);
+  const down = unreadyNodes(nodes);
+  if (down.length > 0) throw refusal(`${down.join(", ")}: not Ready`);
   if (balancers.length > 0 && vip.length !== 1) throw refusal(`${vip.length} load balancers have the VIP`);
   if (!members.some(({ leads }) => leads)) throw refusal("etcd has no leader");
   const holders = holdersOf(leases, await hostnames(run));

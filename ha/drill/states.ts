@@ -1,17 +1,17 @@
 /** Follows who holds the VIP, etcd's leadership and the leases, and the states of nodes, pods and alerts. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { conditionOf, type NodeObject, type PodObject } from "../../components/observe/objects";
+import { isReady, type Lease, type NodeObject, type PodObject } from "../../components/observe/objects";
 import { hasRole } from "../../components/spec/hosts/roles";
 import type { HostSpec } from "../../components/spec/types";
 import { MONITORING_NAMESPACE } from "../../components/spec/wellKnown";
 import type { HaRun } from "../shared/hosts";
 import { hostOf, NONE, OF, type Fault, type Situation } from "./faults";
-import { hitPods, whyItWaits, type DrillPod } from "./objects";
+import { hitPods, whyItWaits } from "./objects";
 import { now } from "./probes/answers";
 import type { ProbeClient } from "./probes/client";
 import type { Change } from "./result";
 import type { Sessions } from "./session";
-import { holdersOf, hostnames, LEASES, type Lease } from "./situation";
+import { holdersOf, hostnames, LEASES } from "./situation";
 
 /** Seconds after which the probes on hosts end in any case. */
 export const PROBE_SECONDS = 7200;
@@ -88,7 +88,7 @@ export class States {
     const found = pods.find(
       (pod) =>
         /^prometheus-\d+$/.test(pod.metadata.name) &&
-        conditionOf(pod, "Ready") === "True" &&
+        isReady(pod) &&
         !fault.hosts.includes(pod.spec.nodeName ?? ""),
     );
     if (!found) throw new Error(`no Prometheus is ready outside ${fault.hosts.join(", ")}. Next: ha health`);
@@ -101,23 +101,24 @@ export class States {
     const [leases, object, pods] = await Promise.all([
       fault.leader === undefined ? undefined : client.get<{ items: Lease[] }>(LEASES),
       fault.pod && client.get<NodeObject>(`/api/v1/nodes/${node}`),
-      fault.pod && client.get<{ items: DrillPod[] }>(hitPods(namespace)),
+      fault.pod && client.get<{ items: PodObject[] }>(hitPods(namespace)),
     ]);
     if (leases)
       for (const [program, holder = NONE] of Object.entries(holdersOf(leases.items, hostnames)))
         this.set(program, holder);
-    if (object) this.set(`node ${node}`, conditionOf(object, "Ready") === "True" ? "Ready" : "NotReady");
+    if (object) this.set(`node ${node}`, isReady(object) ? "Ready" : "NotReady");
     const pod = pods?.items.find(({ metadata }) => !metadata.deletionTimestamp);
     if (pod) this.notePod(pod);
   }
 
-  private notePod(pod: DrillPod): void {
+  private notePod(pod: PodObject): void {
     this.firstPod ??= pod.metadata.name;
-    const ready = conditionOf(pod, "Ready") === "True";
+    const ready = isReady(pod);
     this.waiting = whyItWaits(pod);
     if (pod.metadata.name === this.firstPod)
       return this.set(OF.pod, ready ? `on ${pod.spec.nodeName}` : "down");
     this.set(OF.pod, ready ? `new on ${pod.spec.nodeName}` : "new, waits");
+    // The message of the init container names the pod that first wrote to the volume.
     const writer = pod.status?.initContainerStatuses?.[0]?.state?.terminated?.message;
     if (writer !== undefined) this.set(OF.data, writer.trim() === this.firstPod ? "intact" : "lost");
   }

@@ -1,17 +1,10 @@
 /** Waits for the pod network before the services are installed, whose own waits would end with an error about themselves. */
 import { AdvisedError } from "../../host/advisedError";
 import { REAL_TIME } from "../../host/retry";
-import {
-  ageOf,
-  containersOf,
-  readinessOf,
-  timeOf,
-  type Event,
-  type FullPod,
-} from "../../observe/inspectedObjects";
+import { ageOf, containersOf, readinessOf, timeOf, type Event } from "../../observe/inspectedObjects";
 import { attempt, relayed } from "../../observe/inspector";
 import type { Kube } from "../../observe/kube";
-import { conditionOf, type NodeObject } from "../../observe/objects";
+import { conditionOf, type NodeObject, type PodObject } from "../../observe/objects";
 import type { Parameters } from "./expected";
 import type { Waiting } from "./runChecks";
 import { listed } from "./verdicts";
@@ -65,11 +58,11 @@ function goalOf({ nodes = "", network = "", apps = "", version = "" }: Parameter
 
 const namesOf = (nodes: readonly NodeObject[]): string => listed(nodes.map(({ metadata }) => metadata.name));
 
-const appOf = ({ metadata }: FullPod): string =>
+const appOf = ({ metadata }: PodObject): string =>
   metadata.labels?.["k8s-app"] ?? metadata.ownerReferences?.[0]?.name ?? metadata.name;
 
 /** The version of a pod's image, if that is older than the config's. An image that is pinned by its digest has none. */
-function olderVersion({ spec }: FullPod, { version }: Goal): string | undefined {
+function olderVersion({ spec }: PodObject, { version }: Goal): string | undefined {
   const tag = /:v(\d+(\.\d+)*)$/.exec(spec.containers?.[0]?.image ?? "")?.[1];
   return tag && tag.localeCompare(version, "en", { numeric: true }) < 0 ? tag : undefined;
 }
@@ -81,7 +74,7 @@ async function look(kube: Kube, goal: Goal, withEvents: boolean): Promise<State>
     : { fieldSelector: "spec.hostNetwork=true" };
   const [nodes, pods, events] = await Promise.all([
     kube.list<NodeObject>("/api/v1/nodes"),
-    kube.list<FullPod>("/api/v1/pods", query),
+    kube.list<PodObject>("/api/v1/pods", query),
     withEvents ? kube.list<Event>("/api/v1/events", { fieldSelector: "involvedObject.kind=Pod" }) : [],
   ]);
   pods.sort((a, b) => goal.apps.indexOf(appOf(a)) - goal.apps.indexOf(appOf(b)));
@@ -97,16 +90,16 @@ async function look(kube: Kube, goal: Goal, withEvents: boolean): Promise<State>
 function stateOf(
   goal: Goal,
   nodes: readonly NodeObject[],
-  pods: readonly FullPod[],
+  pods: readonly PodObject[],
   events: readonly Event[],
 ) {
-  const ready = (object: NodeObject | FullPod): string => conditionOf(object, "Ready") ?? "Unknown";
+  const ready = (object: NodeObject | PodObject): string => conditionOf(object, "Ready") ?? "Unknown";
   const dead = nodes.filter((node) => ready(node) === "Unknown").map(({ metadata }) => metadata.name);
   const own = pods.filter((pod) => appOf(pod) === goal.set);
   // With BGP, calico-node is not ready while another node is dead.
-  const works = (pod: FullPod): boolean =>
+  const works = (pod: PodObject): boolean =>
     ready(pod) === "True" ||
-    (dead.length > 0 && pod.status.containerStatuses?.some(({ state }) => state?.running) === true);
+    (dead.length > 0 && pod.status?.containerStatuses?.some(({ state }) => state?.running) === true);
   const served = new Set(
     own.filter((pod) => works(pod) && !olderVersion(pod, goal)).map(({ spec }) => spec.nodeName),
   );
@@ -118,10 +111,10 @@ function stateOf(
       (ready(node) === "False" || (goal.set && !served.has(name)))
     );
   });
-  const matters = (pod: FullPod, node = pod.spec.nodeName): boolean =>
+  const matters = (pod: PodObject, node = pod.spec.nodeName): boolean =>
     !node ||
     (appOf(pod) === goal.set ? waiting.some(({ metadata }) => metadata.name === node) : !dead.includes(node));
-  const phases = (pod: FullPod): string =>
+  const phases = (pod: PodObject): string =>
     containersOf(pod)
       .flatMap(({ state = {} }) => Object.keys(state))
       .join();
@@ -136,7 +129,7 @@ function stateOf(
 }
 
 /** The first container of a pod that is not ready, and what Kubernetes says of it. */
-function suspectOf(pod: FullPod, all: readonly Event[]) {
+function suspectOf(pod: PodObject, all: readonly Event[]) {
   const events = all.filter(({ involvedObject }) => involvedObject.uid === pod.metadata.uid);
   const container = containersOf(pod).find(({ ready }) => !ready);
   const { reason = "", message } = container?.state?.waiting ?? container?.state?.terminated ?? {};

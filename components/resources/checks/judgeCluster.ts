@@ -1,8 +1,8 @@
 /** The findings about a cluster. They are pure functions of what is expected and what was seen. */
 import type { Certificate } from "../../observe/certificates";
-import { readinessOf, type FullNode } from "../../observe/inspectedObjects";
+import { readinessOf } from "../../observe/inspectedObjects";
 import type { Inspection, Objects } from "../../observe/inspection";
-import { conditionOf, type ApiObject } from "../../observe/objects";
+import { isReady, type ApiObject, type NodeObject } from "../../observe/objects";
 import type { Expected } from "./expected";
 import type { Finding } from "./findings";
 import { judgeEtcd } from "./judgeEtcd";
@@ -58,14 +58,17 @@ function api({ endpoint, masters }: Expected, { api: [answer, ...servers] }: Ins
   return [first, fail("api-servers", `${count}; ${listed(silent)}`, logs)];
 }
 
-function nodes({ nodes: declared, network, networkNamespace }: Expected, all: readonly FullNode[]): Finding {
+function nodes(
+  { nodes: declared, network, networkNamespace }: Expected,
+  all: readonly NodeObject[],
+): Finding {
   const names = namesOf(all);
   const missing = declared.filter((name) => !names.includes(name));
   if (missing.length > 0) {
     const next = `on that host: ${KUBELET_LOG}. If pulumi up has removed it: run pulumi up without its entry, then add it again`;
     return fail("nodes", `not in the cluster: ${listed(missing)}`, next);
   }
-  const unready = all.filter((node) => conditionOf(node, "Ready") !== "True");
+  const unready = all.filter((node) => !isReady(node));
   const down = namesOf(unready);
   if (down.length > 0) {
     if (!network || !unready.every((node) => readinessOf(node).includes("NetworkPluginNotReady")))
@@ -94,8 +97,8 @@ function nodes({ nodes: declared, network, networkNamespace }: Expected, all: re
     : ok("nodes", `all ${all.length} nodes are Ready`);
 }
 
-function versions({ version }: Expected, all: readonly FullNode[]): Finding {
-  const of = (node?: FullNode): string => node?.status?.nodeInfo?.kubeletVersion ?? "unknown";
+function versions({ version }: Expected, all: readonly NodeObject[]): Finding {
+  const of = (node?: NodeObject): string => node?.status?.nodeInfo?.kubeletVersion ?? "unknown";
   const wanted = version ? `v${version}` : of(all[0]);
   const others = all.flatMap((node) => (of(node) === wanted ? [] : `${node.metadata.name} ${of(node)}`));
   return others.length > 0
@@ -146,7 +149,7 @@ function labels(pending: NonNullable<Objects["labels"]>): Finding {
 }
 
 /** Whether the usage of every node is known, which `kubectl top` and autoscalers need. */
-function metrics(usage: NonNullable<Objects["usage"]>, all: readonly FullNode[]): Finding {
+function metrics(usage: NonNullable<Objects["usage"]>, all: readonly NodeObject[]): Finding {
   const logs = "kubectl -n kube-system logs -l app.kubernetes.io/name=metrics-server --tail=20";
   if (usage instanceof Error) {
     const next = `kubectl get apiservice v1beta1.metrics.k8s.io; ${logs}`;

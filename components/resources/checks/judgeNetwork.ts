@@ -1,4 +1,4 @@
-import type { FullPod } from "../../observe/inspectedObjects";
+import type { PodObject } from "../../observe/objects";
 import type { Expected } from "./expected";
 import type { Finding } from "./findings";
 import { fail, listed, ok, warn } from "./verdicts";
@@ -35,16 +35,16 @@ export const isCut = ({ check, seen }: Finding): boolean =>
   check === "pod-network" && seen.includes("can't reach");
 
 /** A pod's phase, or why it waits. */
-function stateOf({ status }: Pick<FullPod, "status"> = { status: {} }): string {
+function stateOf({ status = {} }: Pick<PodObject, "status"> = {}): string {
   const waiting = status.containerStatuses?.[0]?.state?.waiting;
   return waiting ? `${waiting.reason} ${waiting.message ?? ""}`.trim() : (status.phase ?? "Pending");
 }
 
 /** A failure unless all check pods of the network run. @param count how many there should be */
-export function judgeProbePods(all: readonly FullPod[], count: number): Finding[] {
+export function judgeProbePods(all: readonly PodObject[], count: number): Finding[] {
   const pods = all.filter(({ metadata }) => metadata.name !== "volume");
   const waiting = pods
-    .filter((pod) => stateOf(pod) !== "Running" || !pod.status.podIP)
+    .filter((pod) => stateOf(pod) !== "Running" || !pod.status?.podIP)
     .map((pod) => `${pod.metadata.name} on ${pod.spec.nodeName ?? "no node yet"}: ${stateOf(pod)}`);
   if (waiting.length === 0 && pods.length >= count) return [];
   const seen = `pods don't run: ${listed(waiting) || "the check pods are not there"}`;
@@ -52,7 +52,7 @@ export function judgeProbePods(all: readonly FullPod[], count: number): Finding[
 }
 
 /** Whether the pod with a volume runs. */
-export function judgeVolume({ storageClass: name }: Expected, pods: readonly FullPod[]): Finding[] {
+export function judgeVolume({ storageClass: name }: Expected, pods: readonly PodObject[]): Finding[] {
   if (!name) return [];
   const state = stateOf(pods.find(({ metadata }) => metadata.name === "volume"));
   if (state === "Running") return [ok("volume", `a claim of class ${name} was bound and mounted`)];

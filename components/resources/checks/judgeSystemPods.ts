@@ -1,13 +1,6 @@
-import {
-  ageOf,
-  containersOf,
-  type FullNode,
-  type FullPod,
-  type Placement,
-  type PodSet,
-} from "../../observe/inspectedObjects";
+import { ageOf, containersOf, type PodSet } from "../../observe/inspectedObjects";
 import type { Objects } from "../../observe/inspection";
-import { conditionOf } from "../../observe/objects";
+import { isReady, unreadyNodes, type NodeObject, type PodObject, type PodSpec } from "../../observe/objects";
 import type { Expected } from "./expected";
 import type { Finding } from "./findings";
 import { fail, listed, ok, warn } from "./verdicts";
@@ -20,11 +13,11 @@ interface Fault {
 
 const textOf = (faults: readonly Fault[]): string => listed(faults.map(({ text }) => text));
 
-const hasRole = ({ metadata }: FullNode, role: string): boolean =>
+const hasRole = ({ metadata }: NodeObject, role: string): boolean =>
   metadata.labels?.[`node-role.kubernetes.io/${role}`] !== undefined;
 
 /** Whether each pod needs a host of its own. */
-const isSeparate = (spec?: Placement): boolean =>
+const isSeparate = (spec?: PodSpec): boolean =>
   spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution !== undefined;
 
 /** Whether the pods of the cluster's own namespaces run, and none is missing. */
@@ -45,15 +38,13 @@ export function judgeSystemPods(expected: Expected, objects: Objects, now: numbe
 }
 
 function systemPods({ fast, tainted }: Expected, { nodes, pods, sets }: Objects, now: number): Finding {
-  const down = nodes
-    .filter((node) => conditionOf(node, "Ready") !== "True")
-    .map(({ metadata }) => metadata.name);
+  const down = unreadyNodes(nodes);
   const [bad, unplaced, ended, tooLarge]: [Fault[], Fault[], Fault[], string[]] = [[], [], [], []];
   let count = 0;
   for (const pod of pods) {
-    const { phase } = pod.status;
+    const phase = pod.status?.phase;
     const owner = pod.metadata.ownerReferences?.[0]?.kind;
-    const runs = phase === "Succeeded" || (phase === "Running" && conditionOf(pod, "Ready") === "True");
+    const runs = phase === "Succeeded" || (phase === "Running" && isReady(pod));
     // A node that is down has a finding of its own.
     if (runs || down.includes(pod.spec.nodeName ?? "")) count += 1;
     // Its set tells whether a pod that leaves has a successor. When the checks look only once, a new pod has a minute.
@@ -71,13 +62,9 @@ function systemPods({ fast, tainted }: Expected, { nodes, pods, sets }: Objects,
     const name = `${set.kind}/${set.metadata.name}`;
     // On a node that is not Ready a DaemonSet can't have a ready pod.
     const ready = readyPods(set) + (set.kind === "daemonset" ? down.length : 0);
-    let wanted = set.spec.replicas ?? set.status["desiredNumberScheduled"] ?? 0;
+    let wanted = set.spec.replicas ?? set.status?.desiredNumberScheduled ?? 0;
     // Not a failure, or `up` could not end after a dead worker has left without a replacement.
-    if (
-      isSeparate(set.spec.template?.spec) &&
-      set.kind !== "daemonset" &&
-      wanted > Math.max(workers, ready)
-    ) {
+    if (isSeparate(set.spec.template.spec) && set.kind !== "daemonset" && wanted > Math.max(workers, ready)) {
       tooLarge.push(name);
       wanted = workers;
     }
@@ -112,17 +99,17 @@ function systemPods({ fast, tainted }: Expected, { nodes, pods, sets }: Objects,
  * The ready pods of the newest revision, because pulumi-kubernetes takes some rollouts for done that have not begun. With the strategy OnDelete
  * an operator replaces pods by hand, so outdated ones count.
  */
-function readyPods({ kind, metadata, spec, status }: PodSet): number {
-  if ((status["observedGeneration"] ?? 0) < (metadata.generation ?? 0)) return 0;
+function readyPods({ kind, metadata, spec, status = {} }: PodSet): number {
+  if ((status.observedGeneration ?? 0) < (metadata.generation ?? 0)) return 0;
   const ready =
-    status["numberReady"] ?? status[kind === "deployment" ? "availableReplicas" : "readyReplicas"] ?? 0;
-  const updated = status["updatedNumberScheduled"] ?? status["updatedReplicas"] ?? 0;
+    status.numberReady ?? (kind === "deployment" ? status.availableReplicas : status.readyReplicas) ?? 0;
+  const updated = status.updatedNumberScheduled ?? status.updatedReplicas ?? 0;
   return spec.updateStrategy?.type === "OnDelete" ? ready : Math.min(ready, updated);
 }
 
-function faultOf(pod: FullPod): Fault {
+function faultOf(pod: PodObject): Fault {
   const { name, namespace } = pod.metadata;
-  const { phase, containerStatuses = [] } = pod.status;
+  const { phase, containerStatuses = [] } = pod.status ?? {};
   const waits = containerStatuses.flatMap(({ state, image }) =>
     state?.waiting ? `, ${state.waiting.reason} ${image}` : [],
   );

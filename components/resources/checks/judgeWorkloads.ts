@@ -2,7 +2,7 @@
 import * as api from "../../observe/inspectedObjects";
 import type { Objects, UserWorkloads } from "../../observe/inspection";
 import type { Read } from "../../observe/inspector";
-import { conditionOf, type Metadata } from "../../observe/objects";
+import { conditionOf, unreadyNodes, type Budget, type Metadata, type PodObject } from "../../observe/objects";
 import type { Finding } from "./findings";
 import { fail, listed, ok, warn } from "./verdicts";
 
@@ -52,22 +52,20 @@ function dns({
   return fail("dns", seen, "ha repair dns");
 }
 
-function pods(all: readonly api.FullPod[], { nodes, pods: own }: Objects, now: number): Finding {
-  const down = nodes
-    .filter((node) => conditionOf(node, "Ready") !== "True")
-    .map(({ metadata }) => metadata.name);
+function pods(all: readonly PodObject[], { nodes, pods: own }: Objects, now: number): Finding {
+  const down = unreadyNodes(nodes);
   const bad = all.filter(
     (pod) => api.ageOf(pod, now) >= START && !down.includes(pod.spec.nodeName ?? "") && faultOf(pod),
   );
   const first = bad[0]?.metadata;
-  const count = all.length + own.filter(({ status }) => status.phase === "Running").length;
+  const count = all.length + own.filter(({ status }) => status?.phase === "Running").length;
   if (!first) return ok("pods", `${count} run in all namespaces`);
   const seen = listed(bad.map((pod) => `${nameOf(pod.metadata)} is ${faultOf(pod)}`));
   return warn("pods", seen, `kubectl -n ${first.namespace} describe pod ${first.name}`);
 }
 
-function faultOf(pod: api.FullPod): string | undefined {
-  const { phase, containerStatuses: all = [] } = pod.status;
+function faultOf(pod: PodObject): string | undefined {
+  const { phase, containerStatuses: all = [] } = pod.status ?? {};
   if (pod.metadata.deletionTimestamp) return "Terminating";
   const reason = api.containersOf(pod).find(({ state }) => state?.waiting)?.state?.waiting?.reason;
   if (reason || phase !== "Running") return reason ?? phase;
@@ -95,7 +93,7 @@ function volumes(all: readonly api.Phased[], claims: readonly api.Phased[], now:
   return ok("volumes", `${inPhase(claims, "Bound").length} claims are bound${kept}`);
 }
 
-function budgets(all: readonly api.FullBudget[]): Finding {
+function budgets(all: readonly Budget[]): Finding {
   const tight = all.flatMap(({ metadata, status = {} }) => {
     const { expectedPods = 0, disruptionsAllowed, currentHealthy, desiredHealthy } = status;
     const numbers = `${currentHealthy} of ${expectedPods} healthy, ${desiredHealthy} must stay`;

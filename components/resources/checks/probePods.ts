@@ -3,9 +3,10 @@ import { join } from "node:path";
 import { scriptOf } from "../../host/oneOff";
 import { retry, type Clock } from "../../host/retry";
 import { readNodes } from "../../observe/apiObjects";
-import { ageOf, type Dated, type FullPod } from "../../observe/inspectedObjects";
+import { ageOf } from "../../observe/inspectedObjects";
 import { attempt, timeThere, type Inspector } from "../../observe/inspector";
 import { ApiError } from "../../observe/kube";
+import type { ApiObject, PodObject } from "../../observe/objects";
 import { dontRetainVolumeOf } from "../../steps/testVolumes";
 import type { Expected } from "./expected";
 import type { Finding } from "./findings";
@@ -73,7 +74,7 @@ export class ProbePods {
       this.nodes = ready.filter((_, i) => (i * NODES) % ready.length < NODES);
     }
     if (!this.created) await this.create();
-    const pods = await from.kube.list<FullPod>(`${this.path}/pods`);
+    const pods = await from.kube.list<PodObject>(`${this.path}/pods`);
     const waiting = judgeProbePods(pods, this.nodes.length + 2);
     if (waiting.length === 0 && (this.findings.length === 0 || this.findings.some(isFailure)))
       this.findings = await this.connect(pods, elapsed >= expected.deadline - 10);
@@ -88,7 +89,7 @@ export class ProbePods {
       });
     }
     const now = await timeThere(this.from);
-    for (const old of await kube.list<Dated>("/api/v1/namespaces", {
+    for (const old of await kube.list<ApiObject>("/api/v1/namespaces", {
       labelSelector: `${MANAGED_BY}=${OWNER}`,
     })) {
       const { name } = old.metadata;
@@ -103,10 +104,10 @@ export class ProbePods {
     this.created = true;
   }
 
-  private async connect(pods: readonly FullPod[], isLast: boolean): Promise<Finding[]> {
+  private async connect(pods: readonly PodObject[], isLast: boolean): Promise<Finding[]> {
     const { from, nodes, namespace, expected } = this;
     const address = (pod: string): string =>
-      pods.find(({ metadata }) => metadata.name === pod)?.status.podIP ?? "";
+      pods.find(({ metadata }) => metadata.name === pod)?.status?.podIP ?? "";
     const service = await from.kube.get<{ spec: { clusterIP: string } }>(`${this.path}/services/service`);
     const all = this.dialsOf(address, service?.spec.clusterIP ?? "");
     // Only what has failed is tried again, as on busy hosts other connections fail each time.

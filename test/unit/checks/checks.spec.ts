@@ -190,7 +190,7 @@ describe("the check of system pods", () => {
         "deployments",
         object("dns", {
           metadata: { generation },
-          spec: { replicas: 2 },
+          spec: { replicas: 2, template: {} },
           status: { observedGeneration: 1, availableReplicas, updatedReplicas },
         }),
       );
@@ -211,7 +211,7 @@ describe("the check of system pods", () => {
     cluster.add(
       "daemonsets",
       object("proxy", {
-        spec: {},
+        spec: { template: {} },
         status: { desiredNumberScheduled: 3, numberReady: 2, updatedNumberScheduled: 3 },
       }),
     );
@@ -269,7 +269,7 @@ describe("the check of system pods", () => {
     [
       "accepts outdated pods that are replaced by hand",
       "ok system-pods",
-      statefulSet(2, 2, { updateStrategy: { type: "OnDelete" } }, 0),
+      statefulSet(2, 2, { template: {}, updateStrategy: { type: "OnDelete" } }, 0),
     ],
     [
       "warns of a set that needs more workers",
