@@ -33,6 +33,15 @@ export async function retry<T>(
   }
 }
 
+/** The result, if it comes within that time. @throws an error with the message `late` otherwise */
+export function within<T>(seconds: number, result: Promise<T>, late: string): Promise<T> {
+  let timer: NodeJS.Timeout | undefined;
+  const deadline = new Promise<never>((_, reject) => {
+    timer = setTimeout(() => reject(new Error(late)), seconds * 1000);
+  });
+  return Promise.race([result, deadline]).finally(() => clearTimeout(timer));
+}
+
 /** Waits until a condition holds; false if it does not within that time. Its errors are passed on. */
 export async function until(seconds: number, holds: () => Promise<boolean>, pauseMs = 500): Promise<boolean> {
   for (const end = Date.now() + seconds * 1000; !(await holds()); await sleep(pauseMs))

@@ -2,15 +2,14 @@
 import { createHash, createPublicKey, X509Certificate } from "node:crypto";
 import { join } from "node:path";
 import { seenIn } from "../host/advisedError";
-import { scriptOf } from "../host/oneOff";
-import { shellQuote } from "../host/quote";
+import { callerOf } from "../host/oneOff";
 import type { Remote } from "../host/remote";
 import { GENERATIONS_FILE, generationsIn, type Generations, type Key } from "../spec/rotation";
 import { certificatesIn } from "../spec/validators/certificates";
 import { reconnecting } from "./hosts";
 import type { Held, HostKeys, HostStage } from "./keyFacts";
 
-const SCRIPT = join(__dirname, "scripts/keys.sh");
+const call = callerOf([join(__dirname, "scripts/keys.sh")]);
 
 /** Asks a host for its keys. One that has not joined has none. */
 export async function keysOn(remote: Remote): Promise<HostKeys> {
@@ -108,8 +107,4 @@ export function keysIn(output: string): HostKeys["keys"] {
 
 function idOf(data: Buffer | string): string {
   return createHash("sha256").update(data).digest("hex").slice(0, 16);
-}
-
-function call(remote: Remote, ...words: readonly string[]): Promise<string> {
-  return remote.run("bash", { input: scriptOf([SCRIPT], words.map(shellQuote).join(" ")) });
 }

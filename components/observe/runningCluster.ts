@@ -2,7 +2,7 @@ import { seenIn } from "../host/advisedError";
 import { inParallel } from "../host/parallel";
 import { shellQuote } from "../host/quote";
 import type { Remote } from "../host/remote";
-import { retry } from "../host/retry";
+import { retry, within } from "../host/retry";
 import { hasRole, sharesApiPort } from "../spec/hosts/roles";
 import { timeoutOf } from "../spec/timeoutFactor";
 import { API_SERVER_PORT, STATS_PORT } from "../spec/wellKnown";
@@ -120,11 +120,7 @@ export class RunningCluster<H extends Hosts = Hosts> implements Observer {
   async inTime<T>(result: Promise<T>): Promise<T> {
     if (this.options.deadline === undefined) return result;
     const seconds = timeoutOf(this.hosts.access, this.options.deadline);
-    let timer: NodeJS.Timeout | undefined;
-    const late = new Promise<never>((_, reject) => {
-      timer = setTimeout(() => reject(new Error(`it took more than ${seconds} s`)), seconds * 1000);
-    });
-    return Promise.race([result, late]).finally(() => clearTimeout(timer));
+    return within(seconds, result, `it took more than ${seconds} s`);
   }
 
   /** Ends all connections. */

@@ -1,5 +1,6 @@
 /** A plan for people. */
 import type { Observation } from "../observe/observation";
+import { firstOf } from "../spec/lists";
 import { quorum } from "../spec/quorum";
 import { plural } from "../spec/rules";
 import { remainingBalancers, votesOf } from "./hostRefusals";
@@ -169,7 +170,6 @@ function line(title: string, parts: readonly string[]): string[] {
   return parts.length === 0 ? [] : [`${title}: ${few(parts, "; ")}`];
 }
 
-function few(list: readonly string[], separator = ", "): string {
-  const shown = list.slice(0, MOST).join(separator);
-  return list.length <= MOST ? shown : `${shown} and ${list.length - MOST} more`;
+function few(list: readonly string[], separator?: string): string {
+  return firstOf(list, MOST, separator);
 }

@@ -1,5 +1,6 @@
 /** Why a rotation can't go on, and the plan in words. */
 import { allHosts } from "../spec/hosts/roles";
+import { firstOf } from "../spec/lists";
 import { KEYS, type Generations, type Key } from "../spec/rotation";
 import type { ClusterSpec } from "../spec/types";
 import { takesPart, type KeyGoal, type KeyState, type RotationPlan, type Stage } from "./rotation";
@@ -126,7 +127,7 @@ export function describeStage(stage: Stage): string {
 
 /** Why an old key stays, and what the operator does about it. */
 export function describeWait({ key, users }: RotationPlan["waits"][number]): string {
-  const names = users.slice(0, 20).join(", ") + (users.length > 20 ? ` and ${users.length - 20} more` : "");
+  const names = firstOf(users, 20);
   const what =
     key === "clusterCa"
       ? `these pods started before it was replaced: ${names}. Restart them`

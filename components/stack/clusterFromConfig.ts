@@ -13,7 +13,6 @@ import { versionsInUse, versionWarnings } from "../spec/advisories";
 import type { ChosenVersions } from "../spec/availableVersions";
 import { CA_NAMES } from "../spec/ownCas";
 import { parseCluster, type ParseOptions } from "../spec/parse";
-import { ConfigError } from "../spec/problems";
 import { asAdopted, builtWith, readRecord, type BuiltWith } from "../spec/record/builtWith";
 import type { ClusterSpec } from "../spec/types";
 import { firstVersions } from "./firstVersions";
@@ -21,7 +20,7 @@ import { PendingValues } from "./pendingValues";
 import { previewPlan, runningImages } from "./preview";
 import { runningVersion } from "./runningVersion";
 import { previewRotation } from "./rotationPreview";
-import { StackConfig } from "./stackConfig";
+import { StackConfig, withoutStackTrace } from "./stackConfig";
 import { warnOfUnreachableHosts } from "./unreachableHosts";
 
 /** Arguments of {@link clusterFromConfig}. */
@@ -167,11 +166,7 @@ async function versionsOfSite(
 
 /** Reports all errors of the config at once, without a stack trace. */
 function parsed(input: unknown, options: ParseOptions): ClusterSpec {
-  try {
-    return parseCluster(input, options);
-  } catch (error) {
-    throw error instanceof ConfigError ? new pulumi.RunError(error.message) : error;
-  }
+  return withoutStackTrace(() => parseCluster(input, options));
 }
 
 /** Shows the warnings of a config in Pulumi's output. */

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { RemoteHost } from "../host/remoteHost";
 import { isGroup } from "../spec/acceptedParts";
+import { firstOf } from "../spec/lists";
 import type { Path } from "../spec/schemaPaths";
 import type { ClusterSpec, HostSpec } from "../spec/types";
 import { isKnown } from "../host/outputs";
@@ -34,8 +35,7 @@ export class PendingValues {
   announced(spec: ClusterSpec): ClusterSpec {
     const { unknown } = this;
     if (unknown.length === 0) return spec;
-    const keys =
-      unknown.slice(0, 4).join(", ") + (unknown.length > 4 ? ` and ${unknown.length - 4} more` : "");
+    const keys = firstOf(unknown, 4);
     const running = spec.living
       ? " Hosts of the cluster are shown with their present values; up refuses another address for them."
       : "";

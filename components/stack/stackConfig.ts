@@ -31,11 +31,9 @@ export class StackConfig {
       );
     const cluster = asWritten(this.config.requireObject("cluster"), file, CLUSTER_KEY);
     const shared = isSecret(SHARED_KEY) ? undefined : fromPulumi(this.config.get("shared"));
-    try {
-      return withShared(cluster, asWritten(shared, "Pulumi.yaml", SHARED_KEY, "value"));
-    } catch (error) {
-      throw error instanceof ConfigError ? new pulumi.RunError(error.message) : error;
-    }
+    return withoutStackTrace(() =>
+      withShared(cluster, asWritten(shared, "Pulumi.yaml", SHARED_KEY, "value")),
+    );
   }
 
   /** Directory of the charts. */
@@ -101,6 +99,15 @@ export class StackConfig {
     return Object.fromEntries(
       named.map(([name]) => [name, this.config.getSecret(name) ?? pulumi.secret("")]),
     );
+  }
+}
+
+/** Runs `read`. Pulumi prints the errors that it finds in the config without a stack trace. */
+export function withoutStackTrace<T>(read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    throw error instanceof ConfigError ? new pulumi.RunError(error.message) : error;
   }
 }
 

@@ -7,7 +7,7 @@ import { generationsIn } from "../../components/spec/rotation";
 import { certificatesIn } from "../../components/spec/validators/certificates";
 import { encryptionKeysIn } from "../../components/steps/rotationOperations";
 import { messageOf } from "../shared/errors";
-import { Progress } from "../shared/progress";
+import { withProgress } from "../shared/progress";
 import { Remote } from "../../components/host/remote";
 import { clusterOf, readConfig, sshKeyOf, writeSecret, type StackSelection } from "../shared/stack";
 
@@ -41,8 +41,7 @@ Examples:
     )
     .action(async ({ from }: Options, command: Command) => {
       const stack = command.optsWithGlobals<StackSelection>();
-      const progress = new Progress();
-      try {
+      await withProgress(async (progress) => {
         const keys = await progress.stage("read the cluster's keys", () =>
           from === undefined ? keysOfMaster(stack) : keysOf((file) => readFile(join(from, file), "utf8")),
         );
@@ -52,9 +51,7 @@ Examples:
         progress.say(
           "the stack's config now has the cluster's keys. Next: read docs/operations/interrupted-up.md, which tells what to check before pulumi up",
         );
-      } finally {
-        progress.stop();
-      }
+      });
     });
 }
 

@@ -3,7 +3,7 @@ import { groupedByProblem } from "../../components/resources/hostCheck/grouped";
 import { problemsOf, type HostReport } from "../../components/resources/hostCheck/reports";
 import { plural } from "../../components/spec/rules";
 import { parseCluster } from "../../components/spec/parse";
-import { Progress } from "../shared/progress";
+import { withProgress, type Progress } from "../shared/progress";
 import { outputsSoFar, readConfig, sshKeyOf, type StackSelection } from "../shared/stack";
 
 /** Adds `ha check`, which tells whether the config's hosts are fit for a build. */
@@ -23,12 +23,8 @@ Examples:
   $ ha --stack prod check && pulumi up --stack prod`,
     )
     .action(async (_, command: Command) => {
-      const progress = new Progress();
-      try {
-        process.exitCode = await check(command.optsWithGlobals<StackSelection>(), progress);
-      } finally {
-        progress.stop();
-      }
+      const stack = command.optsWithGlobals<StackSelection>();
+      process.exitCode = await withProgress((progress) => check(stack, progress));
     });
 }
 

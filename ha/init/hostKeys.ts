@@ -5,7 +5,10 @@ import { promisify } from "node:util";
 import { Client, type ServerHostKeyAlgorithm } from "ssh2";
 import { AdvisedError, seenIn } from "../../components/host/advisedError";
 import type { Remote } from "../../components/host/remote";
+import { serverName } from "../../components/spec/validators/hostKey";
 import { messageOf } from "../shared/errors";
+
+export { serverName };
 
 /** The key types that the config can pin, the preferred one first. */
 const TYPES: readonly ServerHostKeyAlgorithm[] = [
@@ -68,11 +71,6 @@ export async function readHostKey(
 export function fingerprint(hostKey: string): string {
   const bytes = Buffer.from(hostKey.split(" ")[1] ?? "", "base64");
   return `SHA256:${createHash("sha256").update(bytes).digest("base64").replace(/=+$/, "")}`;
-}
-
-/** A server as known_hosts spells it. */
-export function serverName({ address, port }: Server): string {
-  return port === 22 ? address : `[${address}]:${port}`;
 }
 
 interface Entry {

@@ -6,7 +6,7 @@ import { formatProblems } from "../../components/spec/problems";
 import { Project } from "../plan/project";
 import { WORKING_TREE } from "../plan/sources";
 import { confirm } from "../shared/confirm";
-import { Progress } from "../shared/progress";
+import { withProgress } from "../shared/progress";
 import { selectedStack } from "../shared/stack";
 import { table } from "../shared/table";
 import { clusterConfig, type Written } from "./clusterConfig";
@@ -79,14 +79,9 @@ async function init(addresses: readonly string[], options: InitOptions): Promise
     process.stderr.write(`\nThese host keys are not in known_hosts:\n\n${fingerprints}\n${compare}\n`);
     if (!options.yes) await confirm("The config will trust these keys.");
   };
-  const progress = new Progress();
-  const hosts = await survey(site.hosts, {
-    endpoint: site.endpoint.address,
-    knownHosts,
-    privateKey,
-    trust,
-    progress,
-  }).finally(() => progress.stop());
+  const hosts = await withProgress((progress) =>
+    survey(site.hosts, { endpoint: site.endpoint.address, knownHosts, privateKey, trust, progress }),
+  );
   const keySecret = privateKey === undefined ? undefined : KEY_SECRET;
   const written = clusterConfig({ ...site, name, hosts, keySecret });
   if (file === undefined) process.stdout.write(stackText(written.config));

@@ -1,13 +1,13 @@
 import { join } from "node:path";
-import { shellQuote } from "../../components/host/quote";
 import type { Remote } from "../../components/host/remote";
 import { KUBELET_CERTIFICATE_SCRIPT } from "../../components/resources/node/scripts";
 import { LEAF } from "../../components/resources/pki/validity";
-import { scriptOf } from "../../components/host/oneOff";
+import { callerOf } from "../../components/host/oneOff";
 import type { HostRepair } from "./plan";
 
 /** They are sent along: a host's own script may be of an earlier release, and `up` can't replace it while the cluster is down. */
 const SCRIPTS = [KUBELET_CERTIFICATE_SCRIPT, join(__dirname, "scripts/certificates.sh")];
+const call = callerOf(SCRIPTS);
 
 /** Validity of a kubelet's certificate, as the controller-manager's default. The kubelet rotates it before its end. */
 const KUBELET_DAYS = 365;
@@ -29,8 +29,4 @@ export async function reissue(
     await call(remote, "kubelet_install", signed);
   }
   if (kubelet !== undefined) await call(remote, "kubelet_use_rotating_file");
-}
-
-function call(remote: Remote, ...words: readonly string[]): Promise<string> {
-  return remote.run("bash", { input: scriptOf(SCRIPTS, words.map(shellQuote).join(" ")) });
 }

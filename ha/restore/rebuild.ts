@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import { Hosts } from "../../components/observe/hosts";
 import { etcdHosts } from "../../components/spec/hosts/etcdHosts";
 import { confirm } from "../shared/confirm";
-import { Progress } from "../shared/progress";
+import { withProgress, type Progress } from "../shared/progress";
 import { clusterOf, outputsSoFar, readConfig, sshKeyOf, type StackSelection } from "../shared/stack";
 import { noteChoice, refuseHostsInUse, snapshotChoice, type Choice } from "./rebuildHosts";
 
@@ -33,8 +33,7 @@ Examples:
   $ ha rebuild --empty`,
     )
     .action(async (snapshot: string | undefined, _, command: Command) => {
-      const progress = new Progress();
-      await rebuild(snapshot, command.optsWithGlobals<Options>(), progress).finally(() => progress.stop());
+      await withProgress((progress) => rebuild(snapshot, command.optsWithGlobals<Options>(), progress));
     });
 }
 

@@ -4,7 +4,7 @@ import type { Run } from "../../components/steps/cluster";
 import { Lock, type Places } from "../../components/steps/lock";
 import { Operations } from "../../components/steps/operations";
 import { presentAccess, type PresentAccess } from "./presentAccess";
-import { Progress } from "./progress";
+import { withProgress, type Progress } from "./progress";
 import { readOutputs, type Outputs, type StackSelection } from "./stack";
 
 /** The hosts of a stack's cluster, by role. */
@@ -14,18 +14,15 @@ export type Hosts = ClusterHosts<PresentAccess>;
 export type HaRun = Run<Operations<Hosts>>;
 
 /** Reads a stack's outputs and runs `work` with the cluster's hosts and the outputs. Closes all ssh connections afterwards. */
-export async function withHosts<T>(
+export function withHosts<T>(
   stack: StackSelection,
   work: (hosts: Hosts, progress: Progress, outputs: Outputs) => Promise<T>,
 ): Promise<T> {
-  const progress = new Progress();
-  try {
+  return withProgress(async (progress) => {
     const outputs = await progress.stage("read the stack's outputs", () => readOutputs(stack));
     const hosts = new ClusterHosts(await presentAccess(outputs.access, outputs.configured, progress));
-    return await work(hosts, progress, outputs).finally(() => hosts.close());
-  } finally {
-    progress.stop();
-  }
+    return work(hosts, progress, outputs).finally(() => hosts.close());
+  });
 }
 
 /** A run that only looks, and so needs no lock. @param command what the operator has typed */

@@ -1,3 +1,5 @@
+import { firstOf } from "../../components/spec/lists";
+
 /** Milliseconds after which a running stage is printed. */
 const NAMED_AFTER = 2000;
 
@@ -16,8 +18,7 @@ export class Progress {
     this.timer = setInterval(() => {
       if (Date.now() - this.last < quietSeconds * 1000 || this.running.size === 0) return;
       const names = [...this.running].map(([name, since]) => `${name} (${seconds(since)} s)`);
-      const shown = names.slice(0, 4).join(", ");
-      this.say(`… still: ${shown}${names.length > 4 ? ` and ${names.length - 4} more` : ""}`);
+      this.say(`… still: ${firstOf(names, 4)}`);
     }, 1000);
     this.timer.unref();
   }
@@ -58,6 +59,16 @@ export class Progress {
   /** Stops the regular output. */
   stop(): void {
     clearInterval(this.timer);
+  }
+}
+
+/** Runs `work` with a {@link Progress}, and stops its regular output afterwards. */
+export async function withProgress<T>(work: (progress: Progress) => Promise<T>): Promise<T> {
+  const progress = new Progress();
+  try {
+    return await work(progress);
+  } finally {
+    progress.stop();
   }
 }
 

@@ -51,13 +51,10 @@ async function stackOutputs(stack: StackSelection): Promise<Outputs> {
 export async function outputsSoFar({ stack }: StackSelection): Promise<Partial<Outputs>> {
   // All outputs by one command, as Pulumi takes seconds to start.
   const args = ["stack", "output", "--json", "--show-secrets", ...selectionArgs(stack ? { stack } : {})];
-  const { code, output, errors } = await pulumi(args);
-  if (code !== 0)
-    throw failure(
-      "the stack's outputs can't be read",
-      errors,
-      "run ha in the directory of Pulumi.yaml, or select the stack by --stack NAME; pulumi stack ls lists all",
-    );
+  const output = await outputOf(args, {
+    seen: "the stack's outputs can't be read",
+    next: "run ha in the directory of Pulumi.yaml, or select the stack by --stack NAME; pulumi stack ls lists all",
+  });
   const outputs = JSON.parse(output) as Partial<Outputs>;
   // Refuses the stack of a later release, whose scripts on the hosts may expect other calls.
   readRecord(outputs.builtWith ?? {});
@@ -94,18 +91,11 @@ export function sshKeyOf(
 
 /** Reads a stack's config, with decrypted secrets: it must not be printed. Its cluster has the settings that the stacks share. */
 export async function readConfig(stack: StackSelection): Promise<StackConfig> {
-  const { code, output, errors } = await pulumi([
-    "config",
-    "--json",
-    "--show-secrets",
-    ...selectionArgs(stack),
-  ]);
-  if (code === 0) return withSharedSettings(JSON.parse(output) as StackConfig);
-  throw failure(
-    "the stack's config can't be read",
-    errors,
-    "select the stack by --stack NAME (pulumi stack ls lists all); if its state is lost: pulumi stack init NAME",
-  );
+  const output = await outputOf(["config", "--json", "--show-secrets", ...selectionArgs(stack)], {
+    seen: "the stack's config can't be read",
+    next: "select the stack by --stack NAME (pulumi stack ls lists all); if its state is lost: pulumi stack init NAME",
+  });
+  return withSharedSettings(JSON.parse(output) as StackConfig);
 }
 
 function withSharedSettings(config: StackConfig): StackConfig {
@@ -116,20 +106,20 @@ function withSharedSettings(config: StackConfig): StackConfig {
 
 /** Name of the selected stack. */
 export async function selectedStack(): Promise<string> {
-  const { code, output, errors } = await pulumi(["stack", "--show-name"]);
-  if (code === 0) return output.trim();
-  throw failure("no stack is selected", errors, "pulumi stack init NAME, or name the stack by --stack NAME");
+  const output = await outputOf(["stack", "--show-name"], {
+    seen: "no stack is selected",
+    next: "pulumi stack init NAME, or name the stack by --stack NAME",
+  });
+  return output.trim();
 }
 
 /** Writes a secret into a stack's config. */
 export async function writeSecret(name: string, value: string, stack: StackSelection): Promise<void> {
-  const { code, errors } = await pulumi(["config", "set", "--secret", name, ...selectionArgs(stack)], value);
-  if (code !== 0)
-    throw failure(
-      `the secret ${name} can't be written`,
-      errors,
-      "select the stack by --stack NAME; pulumi stack ls lists all",
-    );
+  const failure = {
+    seen: `the secret ${name} can't be written`,
+    next: "select the stack by --stack NAME; pulumi stack ls lists all",
+  };
+  await outputOf(["config", "set", "--secret", name, ...selectionArgs(stack)], failure, value);
 }
 
 function selectionArgs({ stack, configFile }: StackSelection): string[] {
@@ -139,11 +129,17 @@ function selectionArgs({ stack, configFile }: StackSelection): string[] {
   ];
 }
 
-/** The error of a failed pulumi command, with the next step. Pulumi can't ask for a passphrase, because `ha` runs it without a terminal. */
-function failure(seen: string, errors: string, next: string): Error {
+/** Runs a pulumi command, or fails with the next step. Pulumi can't ask for a passphrase, because `ha` runs it without a terminal. */
+async function outputOf(
+  args: readonly string[],
+  { seen, next }: { readonly seen: string; readonly next: string },
+  input?: string,
+): Promise<string> {
+  const { code, output, errors } = await pulumi(args, input);
+  if (code === 0) return output;
   const cause = errors.trim().split("\n").at(-1) ?? "";
   const cure = cause.includes("passphrase")
     ? "read -rs PULUMI_CONFIG_PASSPHRASE; export PULUMI_CONFIG_PASSPHRASE (the first command waits until you type the passphrase)"
     : next;
-  return new Error(`${seen}: ${cause}. Next: ${cure}`);
+  throw new Error(`${seen}: ${cause}. Next: ${cure}`);
 }

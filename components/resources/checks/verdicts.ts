@@ -1,8 +1,9 @@
+import { firstOf } from "../../spec/lists";
 import type { Finding } from "./findings";
 
 /** The first six items, and the number of the others. */
 export function listed(items: readonly string[]): string {
-  return items.slice(0, 6).join(", ") + (items.length > 6 ? ` and ${items.length - 6} more` : "");
+  return firstOf(items, 6);
 }
 
 const finding =

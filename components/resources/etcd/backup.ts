@@ -9,6 +9,7 @@ import { namedSecret, type NamedSecrets } from "../../objects/secrets";
 import { etcdRole } from "../../spec/hosts/etcdHosts";
 import { GENERATIONS_FILE, generationsOf } from "../../spec/rotation";
 import type { ClusterSpec, EtcdBackupStore } from "../../spec/types";
+import { serverName } from "../../spec/validators/hostKey";
 
 /** Shell file that installs the backup on etcd hosts and masters. */
 export const BACKUP_SCRIPT = join(__dirname, "scripts/install-backup.sh");
@@ -57,7 +58,7 @@ export function backupFiles(cluster: ClusterSpec, role: Role): Record<string, st
       SSH_TARGET: ssh ? `-p ${ssh.port} ${ssh.user}@${ssh.address}` : "",
       KEY_FILES: role === "master" ? KEY_FILES + (generationsOf(cluster) ? ` ${GENERATIONS_FILE}` : "") : "",
     }),
-    ...(ssh && { "backup.known_hosts": `${knownAs(ssh)} ${ssh.hostKey}` }),
+    ...(ssh && { "backup.known_hosts": `${serverName(ssh)} ${ssh.hostKey}` }),
     // With this file restic reads no other CAs.
     ...(s3?.caCert !== undefined && {
       "backup.ca.crt": [s3.caCert, ...(cluster.trustedCas ?? [])].join("\n"),
@@ -131,11 +132,6 @@ function bucketKeys(
   if (!s3) return {};
   const { accessKey, secretKey } = s3Credentials(s3, secrets, "etcd.backup.s3");
   return { AWS_ACCESS_KEY_ID: accessKey, AWS_SECRET_ACCESS_KEY: secretKey, AWS_DEFAULT_REGION: s3.region };
-}
-
-/** Name of a host in ssh's file known_hosts. */
-function knownAs({ address, port }: { address: string; port: number }): string {
-  return port === 22 ? address : `[${address}]:${port}`;
 }
 
 /** Variables as lines of a shell script. */

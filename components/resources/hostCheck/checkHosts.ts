@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { inParallel } from "../../host/parallel";
 import { Remote, RemoteError, UnreachableError } from "../../host/remote";
+import { within } from "../../host/retry";
 import { rolesOf } from "../../spec/hosts/roles";
 import { timeoutOf } from "../../spec/timeoutFactor";
 import type { ClusterSpec, HostSpec } from "../../spec/types";
@@ -77,13 +78,9 @@ async function checkHost(
   }
 }
 
-async function inTime(output: Promise<string>, seconds: number): Promise<string> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_, reject) => {
-    const message = `the checks did not end within ${seconds} s. Likely cause: a disk or mount hangs. Next: on the host: df`;
-    timer = setTimeout(() => reject(new Error(message)), seconds * 1000);
-  });
-  return Promise.race([output, late]).finally(() => clearTimeout(timer));
+function inTime(output: Promise<string>, seconds: number): Promise<string> {
+  const late = `the checks did not end within ${seconds} s. Likely cause: a disk or mount hangs. Next: on the host: df`;
+  return within(seconds, output, late);
 }
 
 /** Why a host could not be checked, with the cure where it is known. */

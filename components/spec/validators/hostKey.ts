@@ -68,6 +68,11 @@ export function normalizeHostKey(text: string): string {
   return text.trim().split(/\s+/).slice(0, 2).join(" ");
 }
 
+/** A server as known_hosts spells it. */
+export function serverName({ address, port }: { readonly address: string; readonly port: number }): string {
+  return port === 22 ? address : `[${address}]:${port}`;
+}
+
 /** The length-prefixed fields of an ssh key (RFC 4253, 6.6), or undefined if the lengths don't add up. */
 function readFields(bytes: Buffer): Buffer[] | undefined {
   const fields: Buffer[] = [];
