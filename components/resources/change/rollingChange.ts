@@ -1,9 +1,7 @@
-import { remote } from "@pulumi/command";
+import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
-import { connectionTo } from "../../host/connection";
-import { hooksOf } from "../../host/hooks";
-import { hasRun, noteCommandLine, valueOf } from "../../host/outputs";
+import { hasRun, valueOf } from "../../host/outputs";
 import type { RoleScript } from "../../host/roleScript";
 import { fingerprint } from "../../objects/fingerprint";
 import { rolesToSurvey, type Announcement } from "../../plan/announcement";
@@ -14,6 +12,7 @@ import { builtWith } from "../../spec/record/builtWith";
 import type { ClusterSpec, HostSpec } from "../../spec/types";
 import { restartHosts } from "../../steps/converge";
 import type { Lock } from "../../steps/lock";
+import { hookCommand } from "./hookCommand";
 import { workId } from "./workId";
 import { LockOfUp } from "./lockOfUp";
 import { withRun } from "./runOfUp";
@@ -81,7 +80,7 @@ export class RollingChange extends pulumi.ComponentResource {
     const create = pulumi.unsecret(words.apply((all) => `true ${all.join(" ")}`));
     const dependsOn = [...groups.flatMap(({ applied }) => applied), ...after];
     const lock = LockOfUp.of({ ...args, onlyEtcd: onlyEtcd(groups) });
-    const steps = async (call: pulumi.ResourceHookArgs): Promise<void> => {
+    const steps = async (guard: LockOfUp, call: pulumi.ResourceHookArgs): Promise<void> => {
       if (!(await hasRun(dependsOn))) throw new Error(PARTIAL);
       const changed = await changedIds(groups, call);
       const roles = rolesToSurvey(
@@ -93,21 +92,13 @@ export class RollingChange extends pulumi.ComponentResource {
         },
       );
       if (roles.length + (announced?.newWorkers?.length ?? 0) > 0)
-        await lock?.during((held) => this.run(args, roles, held));
+        await guard.during((held) => this.run(args, roles, held));
     };
-    const command = new remote.Command(
+    return hookCommand(
       `${name}-steps`,
-      {
-        connection: connectionTo(host, privateKey),
-        create,
-        logging: remote.Logging.None,
-        addPreviousOutputInEnv: false,
-      },
-      { parent: this, dependsOn, ...(lock && { hooks: hooksOf(steps) }) },
+      { host, privateKey, create, lock, steps },
+      { parent: this, dependsOn },
     );
-    noteCommandLine(command, create);
-    lock?.covers(command);
-    return command;
   }
 
   /** "ROLE=ID". The id is new for each edit, and saved before the steps run: they must also run when the operator takes a failed edit back. */

@@ -1,8 +1,6 @@
-import { remote } from "@pulumi/command";
+import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { connectionTo } from "../../host/connection";
-import { hooksOf } from "../../host/hooks";
-import { noteCommandLine, valueOf } from "../../host/outputs";
+import { valueOf } from "../../host/outputs";
 import { afterPrerequisites } from "../../host/prerequisites";
 import type { KeyGoal } from "../../plan/rotation";
 import { keyGoalOf } from "../../plan/rotationRefusals";
@@ -10,6 +8,7 @@ import { oldestMaster } from "../../spec/hosts/origins";
 import type { ClusterSpec } from "../../spec/types";
 import { rotate } from "../../steps/rotation";
 import { KeyOperations } from "../../steps/rotationOperations";
+import { hookCommand } from "../change/hookCommand";
 import { hostsOf, LockOfUp } from "../change/lockOfUp";
 import type { StagedGroup } from "../change/rollingChange";
 import { withRun } from "../change/runOfUp";
@@ -79,19 +78,12 @@ export class KeyRotation extends pulumi.ComponentResource {
     const host = oldestMaster(cluster);
     if (!host) throw new Error("a cluster without control plane nodes can't rotate keys");
     const lock = cluster.living ? LockOfUp.of(rotation) : undefined;
-    const made = new remote.Command(
+    const steps = (guard: LockOfUp): Promise<void> => this.steps(rotation, guard, part);
+    return hookCommand(
       `${name}-${part}`,
-      {
-        connection: connectionTo(host, privateKey),
-        create,
-        logging: remote.Logging.None,
-        addPreviousOutputInEnv: false,
-      },
-      { parent: this, dependsOn, ...(lock && { hooks: hooksOf(() => this.steps(rotation, lock, part)) }) },
+      { host, privateKey, create, lock, steps },
+      { parent: this, dependsOn },
     );
-    noteCommandLine(made, create);
-    lock?.covers(made);
-    return made;
   }
 
   private async beforeFinish(later: KeyRotationArgs["later"]): Promise<pulumi.Input<pulumi.Resource>[]> {
