@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { answersOf, TIMEOUT, type Answers } from "../../ha/drill/probes/answers";
+import { TIMEOUT } from "../../ha/drill/probes/answers";
 import type { Lab } from "../lab";
+import { answersOf, type Answers } from "./answers";
 import type { Client } from "./client";
 import { endedRequests, RATE, startRequests } from "./requests";
 

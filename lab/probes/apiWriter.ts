@@ -2,11 +2,12 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { retry, until } from "../../components/host/retry";
-import { answersOf, longestGap, type Answers } from "../../ha/drill/probes/answers";
+import { longestGap } from "../../ha/drill/probes/answers";
 import * as writer from "../../ha/drill/probes/writer";
 import { runOnHost } from "../hostCommands";
 import { kubectlIn } from "../kubectl";
 import type { Lab } from "../lab";
+import { answersOf, type Answers } from "./answers";
 import { startClient, type Client } from "./client";
 import { RATE } from "./requests";
 

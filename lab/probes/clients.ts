@@ -1,6 +1,7 @@
-import { gapsOf, type Answers } from "../../ha/drill/probes/answers";
+import { gapsOf } from "../../ha/drill/probes/answers";
 import type { Progress } from "../../ha/shared/progress";
 import type { Lab } from "../lab";
+import type { Answers } from "./answers";
 import { ApiProbe, READYZ, textOf } from "./apiProbe";
 import { ApiWriter, type Watched } from "./apiWriter";
 import { IdleMeter, idleShare, percent, type Ticks } from "./idle";
