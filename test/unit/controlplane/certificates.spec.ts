@@ -7,17 +7,17 @@ describe("kubeadm's certificates on a master", () => {
   let host: TestHost;
   TestHost.each((made) => {
     host = made;
-    // The file /var/days has the days until the certificates end.
+    // The file /var/days has the days until the certificates end, and /var/days-FILE those of one that differs.
     host.fake(
       "openssl",
-      `while [ "$1" != -checkend ]; do shift; done; [ $(($(cat /var/days) * 86400)) -gt "$2" ]`,
+      `while [ "$1" != -checkend ]; do shift; done; days=$(cat "/var/days-\${4##*/}" || cat /var/days); [ $((days * 86400)) -gt "$2" ]`,
     );
-    host.fake("kubeadm", "echo 1095 >/var/days");
+    host.fake("kubeadm", "echo 1095 >/var/days; rm -f /var/days-*");
     host.fake("systemctl");
   });
 
   /** Runs a part of the master's script; the certificates end after so many days, and those of Pulumi after three years. */
-  const run = async (phase: string, days: number) => {
+  const run = async (phase: string, days: number, etcd = "https://192.0.2.21:2379") => {
     host.write("/var/days", String(days));
     const { status, stderr } = await host.run(
       {
@@ -40,7 +40,7 @@ describe("kubeadm's certificates on a master", () => {
           "resources/controlplane/scripts/renew-certificates.sh",
           "resources/controlplane/scripts/master.sh",
         ],
-        variables: { ETCD_ENDPOINTS: "https://192.0.2.21:2379" },
+        variables: { ETCD_ENDPOINTS: etcd },
       },
       ["first=false", `certificates_until=${new Date(Date.now() + 1095 * DAY_MS).toISOString()}`],
     );
@@ -60,6 +60,14 @@ describe("kubeadm's certificates on a master", () => {
       assert.equal(status, 0, stderr);
       assert.equal(host.calls("kubeadm").length, renewals);
       assert.equal(await restarts(), RESTART.repeat(renewals));
+    });
+
+  for (const file of ["apiserver-kubelet-client.crt", "front-proxy-client.crt", "peer.crt"])
+    it(`are renewed if ${file} is due, although a rotation or another name has renewed the API server's`, async () => {
+      host.write(`/var/days-${file}`, "179");
+      const { status, stderr } = await run("up; up", 1095, "");
+      assert.equal(status, 0, stderr);
+      assert.equal(host.calls("kubeadm").length, 1);
     });
 
   it("are renewed again if the run was killed before the restart had ended", async () => {

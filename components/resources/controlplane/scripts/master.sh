@@ -105,7 +105,7 @@ init_or_join() {
 master_update() {
   local seconds=60
   tell running yes
-  certificate_lasts "$PKI/apiserver.crt" || : | put_file "$RENEWAL" 0644
+  all_certificates certificate_lasts || : | put_file "$RENEWAL" 0644
   # An upgrade writes the objects at its end (publish.sh), so that CoreDNS restarts only once.
   ! upgrade_is_staged || return 0
   # The turn may be what repairs this API server.

@@ -25,7 +25,15 @@ certificates_renew() {
 
 # certificates_expired: true if this master's certificates have expired.
 certificates_expired() {
-  node_is_built && ! openssl x509 -noout -checkend 0 -in "$PKI/apiserver.crt" >/dev/null
+  node_is_built && ! all_certificates openssl x509 -noout -checkend 0 -in >/dev/null
+}
+
+# all_certificates COMMAND...: true if the command passes for a certificate of each kind that can be younger than the others: a rotation issues
+# those of one CA anew, and another name only the API server's.
+all_certificates() {
+  local name
+  for name in apiserver apiserver-kubelet-client front-proxy-client; do "$@" "$PKI/$name.crt" || return 1; done
+  [ -n "$ETCD_ENDPOINTS" ] || "$@" "$PKI/etcd/peer.crt"
 }
 
 # certificates_revive: renews expired certificates. Phase `stage` does so on all masters at once: no client trusts an API server any more, and
