@@ -23,7 +23,7 @@ export function addRepair(program: Command): void {
     .option(...DRY_RUN)
     .addHelpText(
       "after",
-      "\nThe previous Corefile is kept in /var/lib/ha-kubernetes/Corefile.before, on the control plane node that the command names." +
+      "\nThe previous ConfigMap is kept in /var/lib/ha-kubernetes/coredns-TIME.yaml, on the control plane node that the command names." +
         "\n\nExample:\n  $ ha repair dns",
     )
     .action((_, command: Command) => run(command, dns));

@@ -4,12 +4,12 @@ set -euo pipefail
 
 # A phase for `ha repair dns`.
 
-# Resets the cluster's DNS to the state after the build, and saves its current Corefile on this host.
+# Resets the cluster's DNS to the state after the build, and saves its current ConfigMap on this host.
 phase_dns() {
-  local corefile
-  if corefile=$(own_kubectl -n kube-system get configmap coredns -o jsonpath='{.data.Corefile}'); then
-    put_file "$STATE_DIR/Corefile.before" 0644 <<<"$corefile"
-  fi
+  local before
+  before=$(own_kubectl -n kube-system get configmap coredns --ignore-not-found -o yaml)
+  # A file for each run, as a second one finds the default there.
+  [ -z "$before" ] || put_file "$STATE_DIR/coredns-$(date -u +%Y%m%dT%H%M%SZ).yaml" 0644 <<<"$before"
   # kubeadm would keep an existing ConfigMap. It also keeps the number of pods, which is reset below.
   own_kubectl -n kube-system delete configmap coredns --ignore-not-found
   kubeadm init phase addon coredns --config /etc/kubernetes/ha/init.yaml

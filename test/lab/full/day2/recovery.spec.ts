@@ -128,6 +128,8 @@ describe("docs/operations/recovery", () => {
     await kubectl("-n", "kube-system", "delete", "deployment", "coredns");
     await assertReported("dns", /^no server answers/, /^ha repair dns$/);
     await runAsOperator(repair);
+    // This second repair has not overwritten the copy that the first one made.
+    await runOn("m1", "grep -q nonsense /var/lib/ha-kubernetes/coredns-*.yaml");
     await assertHealthy();
   });
 
