@@ -8,7 +8,7 @@ shopt -s inherit_errexit
 #   take            takes a snapshot and sends a copy to the remote store; prints its name
 #   list            prints JSON: `snapshots` on this host and in the remote store, newest first; `complete`, false if the remote store did not
 #                   answer
-#   newest          prints the name of this cluster's newest copy in the remote store, if there is one; fails if the store does not answer
+#   newest [SECS]   prints the name of this cluster's newest copy in the remote store, if there is one; fails if the store does not answer
 #   fetch NAME      brings a snapshot from the remote store if it is not here, and prints its path
 #   verify          downloads the newest copy, starts a temporary etcd from it and compares the data; then deletes old copies
 #
@@ -152,7 +152,7 @@ send() {
 
 send_keys() {
   # shellcheck disable=SC2086
-  restic_on keys backup --quiet --host "$HOST" --tag keys $KEY_FILES
+  restic_on keys backup --quiet --host "$HOST" --tag "keys,cluster=$(cat "$CLUSTER")" $KEY_FILES
   touch "$FOLDER/.keys"
   write_metrics
 }
@@ -170,7 +170,7 @@ list() {
 
 newest() {
   # `up` waits for this.
-  limit=120 copies | jq -r 'max_by(.time) | .name // empty'
+  limit=${1:-120} copies | jq -r 'max_by(.time) | .name // empty'
 }
 
 # newest_copy: prints the newest copy in the remote store, in the format of `copies`; nothing if there is none.
@@ -210,11 +210,13 @@ bring() {
 }
 
 verify() {
+  # Copies of an earlier cluster stay. Days without a copy don't count, so the first copy after a long outage does not end all older ones.
+  local rule=(--quiet --prune --tag "cluster=$(cat "$CLUSTER")" --group-by '' --keep-within "${KEEP_DAYS}d" --keep-daily "$KEEP_DAYS")
   [ -n "$STORE" ] || return 0
   [ "$SNAPSHOTS" != yes ] || verify_newest
   # Reached only if the newest copy is good; otherwise old copies are kept.
-  [ "$SNAPSHOTS" != yes ] || restic_on etcd forget --quiet --prune --group-by '' --keep-within "${KEEP_DAYS}d"
-  [ -z "$KEY_FILES" ] || restic_on keys forget --quiet --prune --group-by '' --keep-within "${KEEP_DAYS}d"
+  [ "$SNAPSHOTS" != yes ] || restic_on etcd forget "${rule[@]}"
+  [ -z "$KEY_FILES" ] || restic_on keys forget "${rule[@]}"
 }
 
 verify_newest() {

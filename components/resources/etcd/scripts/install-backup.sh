@@ -40,6 +40,19 @@ host_backup() {
     start_unit "ha-kubernetes-etcd-$name.timer" "$units/ha-kubernetes-etcd-$name".{service,timer}
   done
   "$BACKUP_PROGRAM" write-metrics
+  password_fits
+}
+
+# password_fits: ends with an error if new settings have another password than the remote store. A store that is down stops no run.
+password_fits() {
+  local sum said
+  [ -n "$BACKUP_STORE" ] && [ -e "$BACKUP_SETTINGS/etcd.env" ] || return 0
+  sum=$(files_sum "$BACKUP_SETTINGS/etcd.env")
+  note_differs applied/backup-store "$sum" || return 0
+  said=$("$BACKUP_PROGRAM" newest 10 2>&1) || [[ $said != *"wrong password"* ]] ||
+    die "the remote store of etcd's backups refuses the password" "it was made with another one than that of etcd.backup.passwordSecret" \
+      "set the first password again, or name a new prefix or directory in etcd.backup; then pulumi up again"
+  put_file "$STATE_DIR/applied/backup-store" 0600 <<<"$sum"
 }
 
 # saved_before: prints the name of this cluster's newest snapshot in the remote store, if there is one. If all hosts of a cluster were reinstalled,

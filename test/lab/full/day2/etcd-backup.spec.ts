@@ -71,6 +71,18 @@ describe("the backup of etcd, with a bucket as its remote store", () => {
     assert.deepEqual((await listSnapshots("e1")).find(({ name }) => name === next)?.where, ["host", "store"]);
   });
 
+  it("deletes its own old copies, but not the last ones before an outage, and none of an earlier cluster", async () => {
+    const restic = `set -a; . /etc/ha-kubernetes/backup/etcd.env; ${RESTIC}`;
+    const copy = (day: number, cluster: string) =>
+      `${restic} backup -q --time '2020-01-0${day} 12:00:00' --tag etcd,name=old${day},time=2020,cluster=${cluster},revision=1,keys=1,size=1,hash=1 /etc/hostname`;
+    const own = [2, 3, 4, 5, 6, 7, 8].map((day) => copy(day, "$(cat /var/lib/ha-kubernetes/cluster)"));
+    await runOn("e1", ["set -e", copy(1, "earlier"), ...own].join("; "));
+    await runOn("e1", `${PROGRAM} verify`);
+    const left = (await runOn("e1", `${restic} snapshots --json`)).match(/(?<=name=old)\d/g)?.sort();
+    // Today is one of the seven days. A run over midnight has two.
+    assert.match(left?.join("") ?? "", /^13?45678$/);
+  });
+
   it("detects a damaged copy", async () => {
     // Every pack with data, as restic cuts each repository's files at other places, and the newest copy may use any of them.
     await REMOTE_BUCKET.runInFolder(
