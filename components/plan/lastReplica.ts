@@ -108,6 +108,16 @@ export function firstRisk(
   return undefined;
 }
 
+/** DNS or an admission webhook that would end with these nodes. Controllers and aggregated APIs only pause, so they don't count. */
+export function lastServerOn(all: Replicas, nodes: readonly string[]): Risk | undefined {
+  const backends = all.backends.filter(({ hook }) => hook !== undefined);
+  return firstRisk(
+    { ...all, backends, controllers: { ...all.controllers, Deployment: [], StatefulSet: [] } },
+    nodes,
+    [],
+  );
+}
+
 /** Whether the last ready pod can move. */
 function wayOfLast(
   pod: PodObject,

@@ -1,9 +1,11 @@
 /** Looks at a cluster before a drill, and refuses one that has no redundancy to spare. */
 import { AdvisedError } from "../../components/host/advisedError";
 import { readWorkloads } from "../../components/observe/apiObjects";
+import { readBackends, readReplicas } from "../../components/observe/backends";
 import { unreadyNodes, type ApiObject, type Lease, type NodeObject } from "../../components/observe/objects";
 import type { Service } from "../../components/observe/observation";
 import { servicesOf } from "../../components/plan/gate";
+import { lastServerOn, MAY_STOP } from "../../components/plan/lastReplica";
 import { hasRole } from "../../components/spec/hosts/roles";
 import { passGate } from "../../components/steps/run";
 import type { HaRun } from "../shared/hosts";
@@ -82,7 +84,7 @@ export async function problemOf(
 
 /** @throws unless the cluster and its workloads can do without the hosts of a fault, and these can carry it out */
 export async function requireSpare(run: HaRun, fault: Fault, seen: Situation): Promise<void> {
-  const { hosts } = run.cluster;
+  const { hosts, kube } = run.cluster;
   for (const name of fault.hosts) {
     const remote = hosts.named(name);
     await passGate(run, name, servicesOf(remote.host, hosts.access));
@@ -92,7 +94,14 @@ export async function requireSpare(run: HaRun, fault: Fault, seen: Situation): P
         next: `on ${name}: apt-get install nftables`,
       });
   }
-  const budget = fault.packets === "all" ? exhaustedBudget(fault.hosts, seen.workloads) : undefined;
+  if (fault.packets !== "all") return;
+  const last = lastServerOn(await readReplicas(kube, await readBackends(kube, false)), fault.hosts);
+  if (last)
+    throw new AdvisedError({
+      seen: `refused: ${last.neededBy} has its last ready pod on ${fault.hosts.join(", ")}: ${last.namespace}/${last.pod}`,
+      next: `give it a replica on another node; or, if it may stop: kubectl -n ${last.namespace} annotate pod ${last.pod} ${MAY_STOP}=true`,
+    });
+  const budget = exhaustedBudget(fault.hosts, seen.workloads);
   if (budget !== undefined)
     throw new AdvisedError({
       seen: `refused: the disruption budget ${budget} does not allow the loss of its pods on ${fault.hosts.join(", ")}`,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Backend, Replicas } from "../../../components/observe/backends";
 import type { NodeObject, PodObject, PodSpec, Webhook } from "../../../components/observe/objects";
-import { firstRisk, MAY_STOP } from "../../../components/plan/lastReplica";
+import { firstRisk, lastServerOn, MAY_STOP } from "../../../components/plan/lastReplica";
 import { CORDONED_ANNOTATION } from "../../../components/spec/wellKnown";
 import { words } from "./clusters";
 
@@ -159,4 +159,21 @@ describe("the last replica of what the cluster needs, in a drain of n1", () => {
     ["is not that of any other workload", { on: "n1", app: "optional" }, GO],
   ];
   for (const [title, one, expected] of CASES) it(title, () => assert.match(verdict(one), expected));
+});
+
+describe("the loss of n1 in a drill", () => {
+  const critical = { priorityClassName: "system-cluster-critical" };
+  const CASES: [title: string, Case, pod: string | undefined][] = [
+    ["ends DNS whose other pod is not ready", { on: "n1 !n2" }, "p0"],
+    ["ends a webhook with one replica", { on: "n1", hook: {} }, "p0"],
+    ["leaves DNS that has a pod elsewhere", { on: "n1 n2" }, undefined],
+    [
+      "may end a webhook that says so",
+      { on: "n1", hook: {}, annotations: { [MAY_STOP]: "true" } },
+      undefined,
+    ],
+    ["may pause a controller", { on: "n1", app: "controller", spec: critical }, undefined],
+  ];
+  for (const [title, given, pod] of CASES)
+    it(title, () => assert.equal(lastServerOn(replicasOf(given), ["n1"])?.pod, pod));
 });
