@@ -13,7 +13,7 @@ export interface StatefulSetArgs {
   /** Name of the Service that gives each pod a DNS name. */
   readonly serviceName: string;
   readonly replicas: number;
-  readonly podAnnotations: Record<string, string>;
+  readonly podAnnotations: Record<string, pulumi.Input<string>>;
   /** Spec of the pods, which mount the volume `data`. */
   readonly pod: types.input.core.v1.PodSpec;
   /** Size of each pod's volume, for example 10Gi. */

@@ -73,7 +73,11 @@ export function logStore(
       metadata: { ...metadata, ...(replicas === 1 && { annotations }) },
       serviceName: store.name,
       replicas,
-      podAnnotations: configAnnotation(args.config ?? ""),
+      podAnnotations: {
+        ...configAnnotation(args.config ?? ""),
+        // A pod reads the keys only when it starts. Pulumi replaces a Secret whose data changes.
+        ...(secrets[0] && { "ha-kubernetes/s3-keys": secrets[0].metadata.uid }),
+      },
       pod: podSpec(args, metadata.labels),
       volumeSize: `${logs.volumeGiB}Gi`,
       volumeClass: args.volumeClass,

@@ -5,6 +5,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { toYaml } from "../../spec/yaml";
 import { shellFile } from "../../host";
 import { clusterAccount } from "../../objects/account";
+import { configAnnotation } from "../../objects/fingerprint";
 import { privilegedNamespace } from "../../objects/namespace";
 import { allowOnlyIngress } from "../../objects/networkPolicy";
 import { NOBODY, RESTRICTED } from "../../objects/pods";
@@ -56,11 +57,10 @@ export function localPath(
     },
     { ...opts, dependsOn: [role] },
   );
-  const files = new core.v1.ConfigMap(
-    resource,
-    { metadata, data: localPathFiles(folder, tolerations, imageOf("busybox", { versions })) },
-    inNamespace,
-  );
+  const data = localPathFiles(folder, tolerations, imageOf("busybox", { versions }));
+  const files = new core.v1.ConfigMap(resource, { metadata, data }, inNamespace);
+  // The provisioner reads this file only when it starts.
+  const annotations = configAnnotation(data["helperPod.yaml"]);
   const deployment = new apps.v1.Deployment(
     resource,
     {
@@ -76,7 +76,10 @@ export function localPath(
         replicas: 1,
         strategy: { type: "Recreate" },
         selector: { matchLabels: LABELS },
-        template: { metadata: { labels: LABELS }, spec: pod(imageOf("localPathProvisioner", { versions })) },
+        template: {
+          metadata: { labels: LABELS, annotations },
+          spec: pod(imageOf("localPathProvisioner", { versions })),
+        },
       },
     },
     { ...opts, dependsOn: [...account, binding, files, ...after] },
