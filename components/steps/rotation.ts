@@ -82,8 +82,14 @@ function seenDone({ command }: Run, done: Stage, next: Look): Look {
   if (next.unseen.length > 0) throw new Error(`the rotation has stopped: ${next.unseen[0]?.text}`);
   if (stage?.do !== done.do || !stage.keys.some((key) => done.keys.some((one) => one === key))) return next;
   const hosts = "steps" in stage ? ` on ${stage.steps.flatMap((step) => step.hosts).join(", ")}` : "";
+  const seen = `the stage "${describeStage(stage)}" has run, but its result is not seen${hosts}`;
+  if (stage.do === "renew" && stage.keys.includes("serviceAccountKey"))
+    throw new AdvisedError({
+      seen: `${seen}. Likely cause: a pod there gets no new token, as its ServiceAccount was deleted`,
+      next: `kubectl get events -A --field-selector reason=FailedMount names such pods; create the account again or delete the pod, then ${command} again`,
+    });
   throw new AdvisedError({
-    seen: `the stage "${describeStage(stage)}" has run, but its result is not seen${hosts}`,
+    seen,
     next: `ha health, then ${command} again`,
   });
 }
