@@ -1,4 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
+import { FIELD_MANAGER } from "../spec/wellKnown";
 
 /**
  * Name of the field manager by which the API knows who set a field. By default Pulumi uses a new name for each creation. An `up` that is
@@ -6,7 +7,7 @@ import type * as pulumi from "@pulumi/pulumi";
  *
  * @see https://www.pulumi.com/registry/packages/kubernetes/how-to-guides/managing-resources-with-server-side-apply/
  */
-const FIELD_MANAGER = { "pulumi.com/patchFieldManager": "ha-kubernetes" };
+const MANAGED = { [FIELD_MANAGER[0]]: FIELD_MANAGER[1] };
 
 /** Options of all Kubernetes objects below a component. */
 export function objectOptions(
@@ -26,7 +27,7 @@ const setFieldManager: pulumi.ResourceTransformation = ({ type, props, opts }) =
   const { metadata, ...rest } = props as { metadata?: { annotations?: object } };
   if (!type.startsWith("kubernetes:") || metadata === undefined) return undefined;
   return {
-    props: { ...rest, metadata: { ...metadata, annotations: { ...metadata.annotations, ...FIELD_MANAGER } } },
+    props: { ...rest, metadata: { ...metadata, annotations: { ...metadata.annotations, ...MANAGED } } },
     opts,
   };
 };

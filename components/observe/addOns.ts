@@ -1,5 +1,6 @@
 /** Reads which add-ons a running cluster has. */
-import { METALLB_NAMESPACE, TRUSTED_NAMESPACES } from "../spec/wellKnown";
+import { ADD_ON_NAMESPACES } from "../spec/services";
+import { FIELD_MANAGER, METALLB_NAMESPACE, TRUSTED_NAMESPACES } from "../spec/wellKnown";
 import type { Kube } from "./kube";
 import type { ApiObject, Controller, NodeObject } from "./objects";
 
@@ -51,4 +52,51 @@ export async function readImages(kube: Kube): Promise<string[]> {
     ...nodes.flatMap(({ status }) => status?.nodeInfo?.containerRuntimeVersion ?? []),
     ...containers.flat().map(({ image }) => image),
   ];
+}
+
+/** A namespace of an add-on. */
+export interface NamespaceFacts {
+  readonly name: string;
+  /** KIND/NAME of the workloads and claims there that are not the add-on's. */
+  readonly foreign: readonly string[];
+}
+
+const COLLECTIONS = {
+  deployments: "/apis/apps/v1",
+  statefulsets: "/apis/apps/v1",
+  daemonsets: "/apis/apps/v1",
+  cronjobs: "/apis/batch/v1",
+  persistentvolumeclaims: "/api/v1",
+};
+
+/** The claims of the add-ons' StatefulSets, which outlive them. */
+const OWN_CLAIM = /^persistentvolumeclaims\/data-(prometheus|alertmanager|loki|victoria-logs|mysql)-\d+$/;
+
+/** The namespaces that exist, and that the package would take over or has no more use for. @param wanted those of the add-ons that are on */
+export async function readChangingNamespaces(
+  kube: Kube,
+  wanted: readonly string[],
+): Promise<NamespaceFacts[]> {
+  const changing = (await kube.list<ApiObject>("/api/v1/namespaces")).filter(
+    (one) =>
+      ADD_ON_NAMESPACES.includes(one.metadata.name) && wanted.includes(one.metadata.name) !== isOwn(one),
+  );
+  const factsOf = async (namespace: ApiObject): Promise<NamespaceFacts> => {
+    const { name } = namespace.metadata;
+    const lists = Object.entries(COLLECTIONS).map(async ([kind, group]) =>
+      (await kube.list<ApiObject>(`${group}/namespaces/${name}/${kind}`)).flatMap((one) => {
+        const id = `${kind}/${one.metadata.name}`;
+        // The package's Helm releases have the names of their namespaces.
+        const ofAddOn =
+          OWN_CLAIM.test(id) || one.metadata.annotations?.["meta.helm.sh/release-name"] === name;
+        return isOwn(one) || (isOwn(namespace) && ofAddOn) ? [] : id;
+      }),
+    );
+    return { name, foreign: (await Promise.all(lists)).flat() };
+  };
+  return Promise.all(changing.map(factsOf));
+}
+
+function isOwn({ metadata }: ApiObject): boolean {
+  return metadata.annotations?.[FIELD_MANAGER[0]] === FIELD_MANAGER[1];
 }

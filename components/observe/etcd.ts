@@ -75,6 +75,16 @@ export class Etcd {
       .toSorted((a, b) => order.indexOf(a.address) - order.indexOf(b.address));
   }
 
+  /** Bytes of the largest database among the members that answer. */
+  async largestDatabase(): Promise<number> {
+    const size = ({ host }: Remote): Promise<number> =>
+      this.call<{ dbSize: string }>(host.address, "maintenance/status").then(
+        ({ dbSize }) => Number(dbSize),
+        () => 0,
+      );
+    return Math.max(0, ...(await inParallel(this.hosts.members, size, AT_ONCE)));
+  }
+
   /** Hands the leadership from one member to another. The end of a leader would stop writes until an election, for a second. */
   async moveLeader(from: Member, to: Member): Promise<void> {
     await this.call(from.address, "maintenance/transfer-leadership", { targetID: to.id });

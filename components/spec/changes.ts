@@ -181,10 +181,12 @@ export const SETTINGS: readonly Setting[] = [
     "by up",
     "You can change between `compact`, `small` and `medium`. You can't change to `large` or away from it, because that profile gives each node a smaller range of pod addresses",
   ),
-  setting("etcd.quotaGiB", "by up", "The etcd members restart one at a time", [
+  setting(
     "etcd.quotaGiB",
-    (c) => String(c.etcd.quotaBytes / GIB),
-  ]),
+    "by up",
+    "The etcd members restart one at a time. A lower quota is refused if the database would fill 80 % of it",
+    ["etcd.quotaGiB", (c) => String(c.etcd.quotaBytes / GIB)],
+  ),
   setting("etcd.fsyncP99Ms", "on new hosts", "The disk is measured only before its member first starts"),
   setting("etcd.backup", "by up", "No etcd member restarts"),
   setting("artifacts", "by up", "A binary is replaced only if the new source has another checksum for it"),

@@ -17,6 +17,9 @@ export const ETCD_TUNING = {
 /** The largest quota that etcd advises (storage/quota.go, MaxQuotaBytes); its default is 2 GiB. */
 export const MAX_QUOTA_GIB = 8;
 
+/** Size of the database, in percent of its quota, from which on there is a warning. At 100 % etcd refuses all writes. */
+export const QUOTA_WARNING_PERCENT = 80;
+
 /** Section `etcd`. */
 export const etcdSchema = z
   .strictObject({

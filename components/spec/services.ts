@@ -8,6 +8,14 @@ import {
   type Versioned,
 } from "./addOnVersions";
 import type { ClusterSpec } from "./types";
+import {
+  BACKUP_NAMESPACE,
+  CEPH_NAMESPACE,
+  LOCAL_PATH_NAMESPACE,
+  METALLB_NAMESPACE,
+  MONITORING_NAMESPACE,
+  NFS_NAMESPACE,
+} from "./wellKnown";
 
 const SIG_STORAGE = "registry.k8s.io/sig-storage";
 
@@ -58,6 +66,28 @@ export function pageSamples({ webApp, distributedApp, nginxHa }: ClusterSpec["sa
     ...(distributedApp ? ["distributed-app"] : []),
     ...(nginxHa ? ["nginx-ha"] : []),
   ];
+}
+
+/** Whether the add-on of each namespace is on. */
+const NAMESPACES: Readonly<Record<string, (services: ServiceInputs) => unknown>> = {
+  [LOCAL_PATH_NAMESPACE]: ({ storage }) => storage.localPath.enabled,
+  [CEPH_NAMESPACE]: ({ storage }) => storage.ceph,
+  [NFS_NAMESPACE]: ({ storage }) => storage.nfs,
+  [MONITORING_NAMESPACE]: ({ monitoring, logs }) => monitoring.enabled || logs.enabled,
+  [BACKUP_NAMESPACE]: ({ backup }) => backup,
+  [METALLB_NAMESPACE]: ({ metallb }) => metallb,
+  "web-app": ({ samples }) => samples.webApp,
+  "distributed-app": ({ samples }) => samples.distributedApp,
+  "nginx-ha": ({ samples }) => samples.nginxHa,
+  mysql: ({ samples }) => samples.mysql.enabled,
+};
+
+/** The namespaces of all add-ons that can be switched on and off. */
+export const ADD_ON_NAMESPACES = Object.keys(NAMESPACES);
+
+/** The namespaces of those that are on. */
+export function addOnNamespaces(services: ServiceInputs): string[] {
+  return ADD_ON_NAMESPACES.filter((name) => Boolean(NAMESPACES[name]?.(services)));
 }
 
 /** Images of the services that are on, as exact references: those on every node, and those on workers only. */

@@ -51,6 +51,9 @@ export const NFS_NAMESPACE = "csi-driver-nfs";
 /** Namespace of MetalLB; upstream's own name. It is not among the trusted ones, as a change of those restarts the API servers of every cluster. */
 export const METALLB_NAMESPACE = "metallb-system";
 
+/** Annotation and value by which Pulumi is told the field manager of the package's objects. Each of them keeps it. */
+export const FIELD_MANAGER = ["pulumi.com/patchFieldManager", "ha-kubernetes"] as const;
+
 /** Names of MetalLB's programs, their pods and their scrape jobs. */
 export const METALLB_CONTROLLER = "metallb-controller";
 export const METALLB_SPEAKER = "metallb-speaker";

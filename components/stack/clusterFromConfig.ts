@@ -4,7 +4,7 @@ import { HaCluster } from "../cluster";
 import type { HaClusterArgs } from "../clusterArgs";
 import { valueOf } from "../host/outputs";
 import { requirePrerequisites } from "../host/prerequisites";
-import { ownStack } from "../resources/change/storedHosts";
+import { ownStack } from "../resources/change/storedState";
 import { NewHostsCheck } from "../resources/hostCheck/newHostsCheck";
 import { requireReleasedVip } from "../resources/loadbalancer/releasedVip";
 import { withKeysStillUsed } from "../resources/pki/clusterKeys";

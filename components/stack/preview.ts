@@ -1,28 +1,27 @@
 /** The look at a running cluster before the program's first resource. It prints the plan that `up` then runs, or refuses it. */
 import * as pulumi from "@pulumi/pulumi";
-import { seenIn } from "../host/advisedError";
 import { plainKey } from "../host/connection";
 import { hasEngine } from "../host/hasEngine";
 import { retry } from "../host/retry";
-import { readCalico, readImages } from "../observe/addOns";
+import { readImages } from "../observe/addOns";
 import { backendsDown } from "../observe/backends";
 import { Hosts } from "../observe/hosts";
 import { generationsOn } from "../observe/keys";
 import type { Observation } from "../observe/observation";
 import { RunningCluster } from "../observe/runningCluster";
 import { announcementOf, type Announcement } from "../plan/announcement";
-import { calicoObstacles, dropsAdminPolicies } from "../plan/calico";
 import { forecast, type Forecast } from "../plan/forecast";
 import { editOf, recordedHosts, wantedAfter } from "../plan/fromConfig";
 import { refusalText, type Plan } from "../plan/plan";
 import { forgottenCounters } from "../plan/rotationRefusals";
 import type { Refusal } from "../plan/step";
-import { storedHosts } from "../resources/change/storedHosts";
+import { storedHosts } from "../resources/change/storedState";
 import { allHosts } from "../spec/hosts/roles";
 import type { ClusterRecord } from "../spec/record/record";
 import { timeoutOf } from "../spec/timeoutFactor";
 import type { ClusterSpec, HostSpec } from "../spec/types";
 import { lookAhead } from "../steps/converge";
+import { refusalsOfAddOns, refusalsOfSettings } from "./editRefusals";
 
 /** Seconds for which `up` waits for an etcd member or load balancer whose failure would refuse the change. */
 const HEALTH_SECONDS = 30;
@@ -40,15 +39,16 @@ type Look = Forecast & { readonly read: Observation };
  * of the plan looks again before it runs.
  *
  * @param privateKey private ssh key; default: the ssh agent of SSH_AUTH_SOCK
- * @param refusalsOf the reasons that count; by default all
+ * @param only picks the plan's reasons that count; by default all do, and those of the add-ons
  * @throws a RunError with every reason and its safe path
  */
 export async function previewPlan(
   spec: ClusterSpec,
   memory: Memory,
   privateKey?: pulumi.Input<string>,
-  refusalsOf = ({ refusals }: Plan): readonly Refusal[] => Object.values(refusals).flat(),
+  only?: (plan: Plan) => readonly Refusal[],
 ): Promise<Announcement> {
+  const refusalsOf = only ?? (({ refusals }: Plan): Refusal[] => Object.values(refusals).flat());
   const previews = pulumi.runtime.isDryRun();
   const before = memory.hosts ?? (memory.record ? recordedHosts(memory.record, spec) : []);
   const goal = { ...wantedAfter(spec, before), stored: storedHosts };
@@ -75,7 +75,10 @@ export async function previewPlan(
         },
       );
     const { plan, lines, notChecked, read } = look;
-    const calico = cluster && memory.record ? await calicoRefusals(cluster, spec, memory.record, read) : [];
+    const ofEdit = [
+      ...(cluster && memory.record ? await refusalsOfSettings(cluster, spec, memory.record, read) : []),
+      ...(cluster && read.nodes && !only ? await refusalsOfAddOns(cluster, spec) : []),
+    ];
     const unread =
       notChecked.length === 0
         ? []
@@ -85,7 +88,7 @@ export async function previewPlan(
     const inUse = await generationsOn(cluster && (read.nodes || !previews) ? cluster.hosts.masters : []);
     const refusals = [
       ...refusalsOf(plan),
-      ...calico,
+      ...ofEdit.map((text) => ({ text })),
       ...forgottenCounters(spec.rotation?.generations ?? {}, inUse),
     ];
     if (refusals.length > 0) throw new pulumi.RunError(refusalText(refusals));
@@ -160,27 +163,6 @@ export async function reach(
   const sshPrivateKey = await plainKey(privateKey);
   const access = { topology, endpoint, timeoutFactor, hosts, sshPrivateKey, connectSeconds };
   return new RunningCluster(new Hosts(access), { patience: 0, deadline: 60 });
-}
-
-/** A preview leaves to `up` what it can't read. */
-async function calicoRefusals(
-  cluster: RunningCluster,
-  { network, versions }: ClusterSpec,
-  record: ClusterRecord,
-  read: Observation,
-): Promise<Refusal[]> {
-  if (network.cni !== "calico") return [];
-  const recorded = record.versions?.calico;
-  const facts = read.nodes
-    ? await cluster.inTime(readCalico(cluster.kube)).catch((error: unknown) => ({ problem: seenIn(error) }))
-    : { problem: read.problem ?? "no answer" };
-  if (!("problem" in facts && pulumi.runtime.isDryRun()))
-    return calicoObstacles(recorded, versions.calico, facts).map((text) => ({ text }));
-  if (dropsAdminPolicies(recorded, versions.calico))
-    await pulumi.log.info(
-      `Not checked: AdminNetworkPolicies, which Calico ${versions.calico} does not enforce. Reason: ${facts.problem}`,
-    );
-  return [];
 }
 
 /** Webhooks and APIServices without endpoints may make `up` fail, or keep evicted pods from being created again. It is only a hint. */

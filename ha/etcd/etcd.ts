@@ -7,7 +7,7 @@ import { withHosts, type Hosts } from "../shared/hosts";
 import type { Progress } from "../shared/progress";
 import { rejoin } from "./rejoin";
 import { LoginError, RemoteError, UnreachableError } from "../../components/host/remote";
-import { MAX_QUOTA_GIB } from "../../components/spec/etcd";
+import { MAX_QUOTA_GIB, QUOTA_WARNING_PERCENT } from "../../components/spec/etcd";
 import { Lock } from "../../components/steps/lock";
 import type { StackSelection } from "../shared/stack";
 import { table } from "../shared/table";
@@ -140,7 +140,7 @@ export function roomLeft({ fillPercent, quotaGib = 0 }: Pick<MemberStatus, "fill
 } {
   if (fillPercent === undefined) return { text: "", tight: false };
   const text = ` The database uses ${fillPercent} % of its quota of ${quotaGib} GiB.`;
-  if (fillPercent <= 80) return { text, tight: false };
+  if (fillPercent < QUOTA_WARNING_PERCENT) return { text, tight: false };
   const raise =
     quotaGib < MAX_QUOTA_GIB
       ? `; or raise etcd.quotaGiB to ${MAX_QUOTA_GIB}, then pulumi up`

@@ -18,7 +18,7 @@ import { removeHosts, removeLostHosts } from "../../steps/converge";
 import { workId } from "./workId";
 import { LockOfUp } from "./lockOfUp";
 import { withRun } from "./runOfUp";
-import { hostsOfRemoval, storedHosts } from "./storedHosts";
+import { hostsOfRemoval, storedHosts } from "./storedState";
 
 /** Arguments of {@link HostRemoval}. */
 export interface HostRemovalArgs {

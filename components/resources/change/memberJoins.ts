@@ -6,7 +6,7 @@ import { guardReset, prepareJoins } from "../../steps/converge";
 import type { Lock } from "../../steps/lock";
 import { guardOf, LockOfUp, type LockArgs } from "./lockOfUp";
 import { withRun } from "./runOfUp";
-import { storedHosts } from "./storedHosts";
+import { storedHosts } from "./storedState";
 
 /** The guard of phase `apply` on the hosts of etcd. Before the first one runs, the plan makes room for the members that join. */
 export function guardOfMembers(args: LockArgs, resource: pulumi.Resource): PhaseGuard | undefined {

@@ -16,7 +16,7 @@ import { hookCommand } from "./hookCommand";
 import { workId } from "./workId";
 import { LockOfUp } from "./lockOfUp";
 import { withRun } from "./runOfUp";
-import { storedHosts } from "./storedHosts";
+import { storedHosts } from "./storedState";
 
 const PARTIAL =
   "hosts were left out of this run, so nothing was restarted. Likely cause: --target or --exclude. Next: pulumi up without them, or add --exclude-dependents";

@@ -1,11 +1,9 @@
 import type { Inspection } from "../../observe/inspection";
+import { QUOTA_WARNING_PERCENT } from "../../spec/etcd";
 import { quorum } from "../../spec/quorum";
 import type { Expected } from "./expected";
 import type { Finding } from "./findings";
 import { fail, listed, ok, warn } from "./verdicts";
-
-/** Size of the database, in percent of its quota, from which on the check warns. At 100 % etcd refuses all writes. */
-const FILL = 80;
 
 type Answer = ReturnType<typeof answerOf>;
 
@@ -88,7 +86,7 @@ function space(answers: readonly Answer[]): Finding[] {
   const [worst] = answers.filter(({ fill }) => fill >= 0).sort((a, b) => b.fill - a.fill);
   if (!worst) return [];
   const seen = `the database fills ${worst.fill} % of its quota`;
-  if (worst.fill < FILL) return [ok("etcd-space", seen)];
+  if (worst.fill < QUOTA_WARNING_PERCENT) return [ok("etcd-space", seen)];
   const next = "ha etcd defrag; if much is in use, raise etcd.quotaGiB";
   return [warn("etcd-space", `${seen} on ${worst.address}, ${worst.inUse} % of it in use`, next)];
 }

@@ -1,16 +1,8 @@
 import { fingerprint } from "../../objects/fingerprint";
 import { etcdRole } from "../../spec/hosts/etcdHosts";
 import { hasLabels, keepsPodsOff } from "../../spec/hosts/taints";
-import { pageSamples } from "../../spec/services";
+import { addOnNamespaces } from "../../spec/services";
 import type { ClusterSpec, Cni, HostSpec, Role, Topology } from "../../spec/types";
-import {
-  BACKUP_NAMESPACE,
-  CEPH_NAMESPACE,
-  LOCAL_PATH_NAMESPACE,
-  METALLB_NAMESPACE,
-  MONITORING_NAMESPACE,
-  NFS_NAMESPACE,
-} from "../../spec/wellKnown";
 import { allHosts, workerNodes } from "../../spec/hosts/roles";
 
 /** Namespaces with the pods of the network; Calico's operator creates the last one. */
@@ -98,16 +90,8 @@ function labelParameters({ hosts: { masters, workers } }: ClusterSpec): Record<s
   };
 }
 
-function namespaces({ network, storage, monitoring, logs, backup, samples, metallb }: ClusterSpec): string[] {
-  return [
-    ...NETWORK_NAMESPACES[network.cni],
-    ...(storage.localPath.enabled ? [LOCAL_PATH_NAMESPACE] : []),
-    ...(storage.ceph ? [CEPH_NAMESPACE] : []),
-    ...(storage.nfs ? [NFS_NAMESPACE] : []),
-    ...(monitoring.enabled || logs.enabled ? [MONITORING_NAMESPACE] : []),
-    ...(backup ? [BACKUP_NAMESPACE] : []),
-    ...(metallb ? [METALLB_NAMESPACE] : []),
-    // Not the MySQL sample: an operator promotes it while one of its hosts is down, and the checks would fail that `up`.
-    ...pageSamples(samples),
-  ];
+function namespaces(cluster: ClusterSpec): string[] {
+  // Not the MySQL sample: an operator promotes it while one of its hosts is down, and the checks would fail that `up`.
+  const addOns = addOnNamespaces(cluster).filter((name) => name !== "mysql");
+  return [...NETWORK_NAMESPACES[cluster.network.cni], ...addOns];
 }

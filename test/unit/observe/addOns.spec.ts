@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { retry } from "../../../components/host/retry";
-import { readCalico } from "../../../components/observe/addOns";
+import { readCalico, readChangingNamespaces } from "../../../components/observe/addOns";
 import { backendsDown } from "../../../components/observe/backends";
+import { namespaceRefusals } from "../../../components/plan/namespaces";
 import { ApiServer } from "../node/apiServer";
 
 describe("the preview's look at a real API server", () => {
@@ -31,6 +32,37 @@ describe("the preview's look at a real API server", () => {
     const object = { apiVersion: `${group}/v1`, kind, metadata: { name }, ...more };
     await retry(30, () => api.kube.create(`/apis/${group}/v1/${plural}`, object), 100);
   }
+
+  it("refuses to take over or delete a namespace with the operator's claims, and passes the add-ons' own", async () => {
+    const own = { "pulumi.com/patchFieldManager": "ha-kubernetes" };
+    const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+    const make = async (name: string, annotations: object, claims: Record<string, object>) => {
+      await api.kube.create("/api/v1/namespaces", { metadata: { name, annotations } });
+      for (const [claim, marks] of Object.entries(claims))
+        await api.kube.create(`/api/v1/namespaces/${name}/persistentvolumeclaims`, {
+          metadata: { name: claim, annotations: marks },
+          spec,
+        });
+    };
+    await make("mysql", {}, { "data-mysql-0": {} });
+    await make("monitoring", own, { "data-prometheus-0": {}, made: own, tempo: {} });
+    await make("ceph-csi-rbd", own, { driver: { "meta.helm.sh/release-name": "ceph-csi-rbd" } });
+    await make("velero", {}, {});
+    const refused = async (wanted: string[], stored = ["monitoring", "ceph-csi-rbd"]) =>
+      namespaceRefusals(await readChangingNamespaces(api.kube, wanted), wanted, stored).join("\n");
+
+    assert.equal(await refused(["monitoring", "velero"]), "");
+    assert.match(
+      await refused([]),
+      /^the namespace monitoring .*: persistentvolumeclaims\/tempo\. .* add-on on$/,
+    );
+    assert.match(
+      await refused(["monitoring", "mysql"]),
+      /^the namespace mysql .*data-mysql-0\. .* add-on off$/,
+    );
+    // A restore has brought the namespace back, which no run deletes.
+    assert.equal(await refused([], []), "");
+  });
 
   it("knows Calico's version and both kinds of admin policies, whichever definitions exist", async () => {
     assert.deepEqual(await readCalico(api.kube), { version: "", adminPolicies: [] });

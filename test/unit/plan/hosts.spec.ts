@@ -3,7 +3,7 @@ import type { Observation } from "../../../components/observe/observation";
 import { votesOf } from "../../../components/plan/hostRefusals";
 import { plan, stepsOf } from "../../../components/plan/plan";
 import type { Wanted } from "../../../components/plan/wanted";
-import { hostsOfRemoval } from "../../../components/resources/change/storedHosts";
+import { hostsOfRemoval } from "../../../components/resources/change/storedState";
 import { config, host, listed, pod, running, SIX, withNodes, words } from "./clusters";
 
 const steps = (wanted: Wanted, seen: Observation): string => listed(stepsOf(plan(wanted, seen)));

@@ -3,7 +3,7 @@ import { assertTargets } from "../../support/prometheus";
 import { COMPACT_WITH_SERVICES, MASTERS, withCluster } from "../../support/cluster";
 import { kubectl } from "../../support/kubectl";
 import type { Config } from "../../../../lab/stackConfig";
-import { editConfig, runOn, progress, up } from "../../support/lab";
+import { editConfig, failingUp, runOn, progress, up } from "../../support/lab";
 import { eventually } from "../../support/timeouts";
 
 /** Uids of the namespace `monitoring` and of the volume claims of its two Prometheus. */
@@ -64,9 +64,15 @@ describe("services of a running cluster", () => {
     assert.equal(await logWorkloads(), "");
   });
 
-  it("are removed with their namespaces when they are disabled", async () => {
+  it("are removed with their namespaces when they are disabled, unless these have workloads of the operator", async () => {
     assert.deepEqual(await namespaces(), ["local-path-storage", "monitoring"]);
-    await upWith({ monitoring: { enabled: false, metricsServer: false } });
+    const off = { monitoring: { enabled: false, metricsServer: false } };
+    const tool = ["-n", "monitoring", "deployment", "tool"];
+    await kubectl("create", ...tool, "--image=none", "--replicas=0");
+    await editConfig((cluster) => Object.assign(cluster, off));
+    assert.match(await failingUp(), /namespace monitoring has objects .*: deployments\/tool\. Switching/);
+    await kubectl("delete", ...tool);
+    await upWith(off);
     assert.deepEqual(await namespaces(), ["local-path-storage"]);
   });
 

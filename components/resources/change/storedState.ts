@@ -1,4 +1,4 @@
-/** The hosts that a stack's state knows besides those of its outputs. */
+/** What a stack's state knows besides its outputs. */
 import * as pulumi from "@pulumi/pulumi";
 import type { Wanted } from "../../plan/wanted";
 
@@ -17,16 +17,27 @@ export function hostsOfRemoval(command: unknown): Wanted["known"] {
 
 /** The hosts for which the state holds a wipe, also those that have joined in a failed `up`; none if the engine does not tell. */
 export async function storedHosts(): Promise<Wanted["known"]> {
-  // A function of the engine, for which the SDK has no wrapper.
-  const state = pulumi.runtime.invoke("pulumi:pulumi:readStackResourceOutputs", {
-    stackName: ownStack(),
-  }) as Promise<{
-    outputs: Record<string, { outputs?: { delete?: unknown } }>;
-  }>;
-  const { outputs } = await state.catch(() => ({ outputs: {} }));
-  return Object.values(outputs).flatMap(({ outputs: { delete: command } = {} }) => {
+  return Object.values(await storedResources()).flatMap(({ outputs: { delete: command } = {} }) => {
     const [, name, address] =
       / wipe host=(\S+) address=(\S+)$/.exec(typeof command === "string" ? command : "") ?? [];
     return name === undefined ? [] : [{ name, address }];
   });
+}
+
+/** The namespaces that `HaCluster` has in the state, and so deletes when its config no longer needs them. */
+export async function storedNamespaces(): Promise<string[]> {
+  return Object.entries(await storedResources())
+    .filter(([urn]) => /ha-kubernetes:index:HaCluster\$.*kubernetes:core\/v1:Namespace::/.test(urn))
+    .flatMap(([, { outputs }]) => outputs?.metadata?.name ?? []);
+}
+
+type Stored = Record<string, { outputs?: { delete?: unknown; metadata?: { name?: string } } }>;
+
+/** By URN; none if the engine does not tell. */
+async function storedResources(): Promise<Stored> {
+  // A function of the engine, for which the SDK has no wrapper.
+  const state = pulumi.runtime.invoke("pulumi:pulumi:readStackResourceOutputs", {
+    stackName: ownStack(),
+  }) as Promise<{ outputs: Stored }>;
+  return (await state.catch(() => ({ outputs: {} }))).outputs;
 }
