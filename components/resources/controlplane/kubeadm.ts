@@ -7,7 +7,7 @@ import { timeoutOf } from "../../spec/timeoutFactor";
 import type { ClusterSpec } from "../../spec/types";
 import { API_SERVER_PORT, ETCD_METRICS_PORT } from "../../spec/wellKnown";
 import { kubeletConfig, kubeProxyConfig } from "./componentConfigs";
-import { apiServerFlags } from "./flags";
+import { apiServerFlags, kubeadmIssuer, secondIssuer } from "./flags";
 import { INIT_TIMEOUTS, JOIN_TIMEOUTS, timeouts } from "./kubeadmTimeouts";
 import { sharesApiPort } from "../../spec/hosts/roles";
 
@@ -130,7 +130,13 @@ function clusterConfig(cluster: ClusterSpec) {
     etcd: etcd(cluster),
     apiServer: {
       certSANs: [endpoint.address, endpoint.dnsName, ...controlPlane.extraSans, "127.0.0.1", "localhost"],
-      extraArgs: argumentList({ ...apiServerArguments(cluster), ...apiServerFlags(controlPlane) }),
+      extraArgs: [
+        ...argumentList({
+          ...apiServerArguments(cluster),
+          ...apiServerFlags(controlPlane, kubeadmIssuer(cluster)),
+        }),
+        ...secondIssuer(cluster),
+      ],
       extraVolumes: [
         { name: "ha", hostPath: API_FILES, mountPath: API_FILES, readOnly: true, pathType: "Directory" },
         {
