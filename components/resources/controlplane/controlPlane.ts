@@ -204,11 +204,14 @@ function originParameters(
 }
 
 /** Names and addresses that a node must not have in its certificate, one per line, and the service network. */
-function reservedWords({ endpoint, hosts, controlPlane, network }: ClusterSpec): string {
+export function reservedWords({ endpoint, hosts, controlPlane, network }: ClusterSpec): string {
   const others = [...hosts.loadBalancers, ...hosts.etcd]
     .filter((host) => !hasRole(host, "master", "worker"))
     .flatMap(({ name, address }) => [name, address]);
-  const words = [endpoint.address, endpoint.dnsName, ...controlPlane.extraSans, ...others];
+  // The API's certificate on a control plane node has that node's own name and address anyway.
+  const own = new Set(hosts.masters.flatMap(({ name, address }) => [name, address]));
+  const extraSans = controlPlane.extraSans.filter((word) => !own.has(word));
+  const words = [endpoint.address, endpoint.dnsName, ...extraSans, ...others];
   return [...words, `services ${network.serviceCidr}`].join("\n");
 }
 

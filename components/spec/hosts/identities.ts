@@ -4,7 +4,7 @@ import type { ClusterConfig } from "../schema";
 import type { HostConfig } from "./hosts";
 
 /** Rules by which each host is a machine of its own, with a name of its own. */
-export const identityRules: readonly Rule[] = [sameSshAddress, sameHostKey, nameOfApi];
+export const identityRules: readonly Rule[] = [sameSshAddress, sameHostKey, nameOfApi, workerInApi];
 
 /** Hosts that are not lost and share a value with an earlier one: the index of each, the value, and the index of the first. */
 function* repeats(
@@ -62,4 +62,17 @@ function* nameOfApi({ hosts, endpoint, controlPlane }: ClusterConfig): Generator
         "is also a name of the API, for which no kubelet gets a certificate",
         "take it out of endpoint and controlPlane.extraSans: an API server's certificate has its node's name anyway",
       );
+}
+
+/** The same for a worker's address or short name. It is no error, as running clusters may have them. */
+function* workerInApi({ hosts, controlPlane }: ClusterConfig): Generator<RuleProblem> {
+  for (const { name, address, role } of hosts)
+    for (const word of role.includes("worker") && !role.includes("master") ? [name, address] : [])
+      if (controlPlane.extraSans.includes(word))
+        yield warning(
+          "controlPlane.extraSans",
+          word,
+          `belongs to the worker ${name}, whose kubelet then gets no new certificate: its logs and metrics fail within a year`,
+          "take it out",
+        );
 }

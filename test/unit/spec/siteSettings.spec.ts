@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { authenticationConfig, AUTHENTICATION } from "../../../components/resources/controlplane/apiFiles";
+import { reservedWords } from "../../../components/resources/controlplane/controlPlane";
 import { initConfig } from "../../../components/resources/controlplane/kubeadm";
 import { calicoBgpObjects } from "../../../components/addons/network/bgp";
 import { calicoValues } from "../../../components/addons/network/calicoValues";
@@ -62,6 +63,32 @@ describe("a site's settings", () => {
   it("keep NodeRestriction beside the operator's admission plugins", () => {
     const config = initConfig(parseCluster(flags({ "enable-admission-plugins": "AlwaysPullImages" })));
     assert.match(config, /value: NodeRestriction,AlwaysPullImages/);
+  });
+
+  it("keep the tokens of running pods valid beside the operator's issuer and audiences", () => {
+    const own = { "service-account-issuer": "https://id.example.com", "api-audiences": "vault" };
+    const config = initConfig(parseCluster(flags(own)));
+    const kubeadms = "https://kubernetes.default.svc.cluster.local";
+    assert.deepEqual(config.match(/(?<=name: service-account-issuer\s+value: )\S+/g), [
+      own["service-account-issuer"],
+      kubeadms,
+    ]);
+    assert(config.includes(`value: ${kubeadms},vault\n`), config);
+  });
+
+  it("leave a control plane node its certificate if extraSans has its address, and warn of a worker's", () => {
+    const { masters, workers } = parseCluster(goodConfig()).hosts;
+    const [master, worker] = [masters[0]!.address, workers[0]!.address];
+    const config = { controlPlane: { extraSans: [master, worker] } };
+    const reserved = reservedWords(parseCluster(goodConfig(config))).split("\n");
+    assert.deepEqual([reserved.includes(master), reserved.includes(worker)], [false, true]);
+    const warned = parseCluster(goodConfig(config)).warnings.filter(
+      ({ path }) => path === "controlPlane.extraSans",
+    );
+    assert.deepEqual(
+      warned.map(({ message }) => message.includes(workers[0]!.name)),
+      [true],
+    );
   });
 
   it("change the API servers' authentication only with an issuer, whose address stays as typed", () => {
