@@ -90,6 +90,16 @@ describe("a node's settings", () => {
       );
     assert.match(await run(show), /^docker.io\S+:own\nghcr.io\S+:own\ndocker.io\nghcr.io\n$/);
   });
+
+  it("keep the operator's own hosts.toml for all registries, before and after the config has a mirror", async () => {
+    const file = "/etc/containerd/certs.d/_default/hosts.toml";
+    const show = `own_paths+=(/etc/containerd); node_registries; cat ${file}`;
+    await run(`echo own | install -D /dev/stdin ${file}`);
+    assert.equal(await run(show), "own\n");
+    const artifacts = { registryMirror: "https://mirror.example.com" };
+    for (const _ of [1, 2]) assert.match(await run(show, { artifacts }), /mirror\.example\.com/);
+    for (const _ of [1, 2]) assert.equal(await run(show), "own\n");
+  });
 });
 
 describe("a registry's hosts.toml", () => {

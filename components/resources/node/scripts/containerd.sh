@@ -47,19 +47,13 @@ may_lower_oom_scores() {
 # A hosts.toml of the operator lies beside the package's while its registry is in the config.
 node_registries() {
   local name names before file directory=/etc/containerd/certs.d note=$STATE_DIR/registries
-  if embedded hosts.toml >/dev/null; then
-    embedded hosts.toml | put_file "$directory/_default/hosts.toml" 0644
-  else
-    rm -f "$directory/_default/hosts.toml"
-  fi
+  mirror_of_all "$directory/_default/hosts.toml"
   names=$(embedded registries | cut -d ' ' -f 1) || true
   before=$(cat "$note" 2>/dev/null) || true
   [ -n "$names$before" ] || return 0
   for name in $before; do
     ! grep -qxF "$name" <<<"$names" || continue
-    file=$directory/$name/hosts.toml
-    if [ -e "$file.before-ha-kubernetes" ]; then cp -a "$file.before-ha-kubernetes" "$file"; else rm -f "$file"; fi
-    forget_copy "$file"
+    registry_back "$directory/$name/hosts.toml"
     # An empty directory would hide the mirror of all registries.
     rmdir "$directory/$name" 2>/dev/null || true
   done
@@ -71,4 +65,21 @@ node_registries() {
   for name in $names; do
     sent_file "$directory/$name/hosts.toml" | put_file "$directory/$name/hosts.toml" 0600
   done
+}
+
+# mirror_of_all FILE: the same for artifacts.registryMirror. The file is the package's if drift.sh has a copy of it.
+mirror_of_all() {
+  local copy=$COPIES/${1//\//%}
+  if embedded hosts.toml >/dev/null; then
+    [ -e "$copy" ] || [ ! -e "$1" ] || [ "$(embedded hosts.toml)" = "$(<"$1")" ] || cp -a "$1" "$1.before-ha-kubernetes"
+    embedded hosts.toml | put_file "$1" 0644
+  elif [ -e "$copy" ]; then
+    registry_back "$1"
+  fi
+}
+
+# registry_back FILE: replaces the package's hosts.toml by the operator's, or deletes it.
+registry_back() {
+  if [ -e "$1.before-ha-kubernetes" ]; then cp -a "$1.before-ha-kubernetes" "$1"; else rm -f "$1"; fi
+  forget_copy "$1"
 }
