@@ -18,17 +18,19 @@ describe("a new password of etcd's remote store", () => {
     });
   }
 
-  it("fails every run while the store refuses it", async () => {
+  it("fails every run while the store refuses it, and leaves the host its earlier one", async () => {
     assert.equal((await install("first")).status, 0);
     for (let run = 0; run < 2; run++) {
       const { status, stderr } = await install("second", "wrong password or no key found");
       assert.equal(status, 70);
       assert.match(stderr, /refuses the password.*Next: .*new prefix/);
+      assert.equal(host.read("/var/backup/etcd.env"), "RESTIC_PASSWORD=first\n");
     }
   });
 
-  it("passes if the store is down, and the store is not asked again for the same settings", async () => {
-    for (let run = 0; run < 2; run++) assert.equal((await install("first", "connection refused")).status, 0);
-    assert.equal(host.calls("backup").length, 1);
+  it("passes if the store is down, and is tried until the store has accepted it", async () => {
+    for (const refusal of ["connection refused", "", ""])
+      assert.equal((await install("first", refusal)).status, 0);
+    assert.equal(host.calls("backup").length, 2);
   });
 });

@@ -32,7 +32,7 @@ host_backup() {
       rm -f "$BACKUP_SETTINGS/$name"
     fi
   done
-  [ -n "$BACKUP_STORE" ] || rm -f "$BACKUP_SETTINGS"/{etcd.env,keys.env,id}
+  [ -n "$BACKUP_STORE" ] || rm -f "$BACKUP_SETTINGS"/{{etcd,keys}.env{,.accepted},id}
   embedded backup-program.sh | put_file "$BACKUP_PROGRAM" 0755
   for name in backup verify; do
     embedded "$name.service" | put_file "$units/ha-kubernetes-etcd-$name.service" 0644
@@ -45,14 +45,19 @@ host_backup() {
 
 # password_fits: ends with an error if new settings have another password than the remote store. A store that is down stops no run.
 password_fits() {
-  local sum said
+  local file said
   [ -n "$BACKUP_STORE" ] && [ -e "$BACKUP_SETTINGS/etcd.env" ] || return 0
-  sum=$(files_sum "$BACKUP_SETTINGS/etcd.env")
-  note_differs applied/backup-store "$sum" || return 0
-  said=$("$BACKUP_PROGRAM" newest 10 2>&1) || [[ $said != *"wrong password"* ]] ||
+  ! cmp -s "$BACKUP_SETTINGS"/etcd.env{,.accepted} || return 0
+  if said=$("$BACKUP_PROGRAM" newest 10 2>&1); then
+    for file in "$BACKUP_SETTINGS"/*.env; do cp -p "$file" "$file.accepted"; done
+  elif [[ $said == *"wrong password"* ]]; then
+    # Pulumi runs nothing here when the operator takes the edit back.
+    for file in "$BACKUP_SETTINGS"/*.env; do
+      [ ! -e "$file.accepted" ] || put_file "$file" 0600 <"$file.accepted"
+    done
     die "the remote store of etcd's backups refuses the password" "it was made with another one than that of etcd.backup.passwordSecret" \
       "set the first password again, or name a new prefix or directory in etcd.backup; then pulumi up again"
-  put_file "$STATE_DIR/applied/backup-store" 0600 <<<"$sum"
+  fi
 }
 
 # saved_before: prints the name of this cluster's newest snapshot in the remote store, if there is one. If all hosts of a cluster were reinstalled,
