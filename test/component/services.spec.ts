@@ -169,11 +169,11 @@ describe("services", () => {
     );
   });
 
-  it("give Loki the CA of its bucket, and restart it when that changes", async () => {
-    const withCa = async (caCert: string) => {
+  it("give Loki the CA of its bucket, and restart it when that or its key changes", async () => {
+    const withCa = async (caCert: string, key = CANARY) => {
       const s3 = { bucket: "lines", accessKeySecret: "key", secretKeySecret: "key", caCert };
       const config = written("small", (cluster) => (cluster["logs"] = { s3 }));
-      return build(parseCluster(config), { secrets: { key: CANARY } });
+      return build(parseCluster(config), { secrets: { key } });
     };
     const [one = "", other = ""] = rootCertificates;
     const run = await withCa(one);
@@ -185,6 +185,7 @@ describe("services", () => {
     const pod = (of: typeof run) =>
       workloads(of).find(([name]) => name === "dev-logs-store")?.[1].spec.template;
     assert.notDeepEqual(pod(await withCa(other)), pod(run));
+    assert.notDeepEqual(pod(await withCa(one, "another key")), pod(run));
   });
 
   it("give the access key of the bucket to Loki only, whose three replicas share the bucket", async () => {

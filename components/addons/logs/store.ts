@@ -1,7 +1,7 @@
 import * as kubernetes from "@pulumi/kubernetes";
 import type { types } from "@pulumi/kubernetes";
-import type * as pulumi from "@pulumi/pulumi";
-import { configAnnotation } from "../../objects/fingerprint";
+import * as pulumi from "@pulumi/pulumi";
+import { configAnnotation, fingerprint } from "../../objects/fingerprint";
 import { LIVENESS, READINESS, requireSeparateHosts, RESTRICTED } from "../../objects/pods";
 import { policyExceptions } from "../../objects/policyExceptions";
 import type { S3Credentials } from "../../objects/s3";
@@ -75,8 +75,8 @@ export function logStore(
       replicas,
       podAnnotations: {
         ...configAnnotation(args.config ?? ""),
-        // A pod reads the keys only when it starts. Pulumi replaces a Secret whose data changes.
-        ...(secrets[0] && { "ha-kubernetes/s3-keys": secrets[0].metadata.uid }),
+        // A pod reads the keys only when it starts. A value of the Secret would make Pulumi replace the StatefulSet with it.
+        ...(credentials && { "ha-kubernetes/s3-keys": pulumi.secret(credentials).apply(fingerprint) }),
       },
       pod: podSpec(args, metadata.labels),
       volumeSize: `${logs.volumeGiB}Gi`,
