@@ -1,8 +1,14 @@
 /** Reads which add-ons a running cluster has. */
 import { ADD_ON_NAMESPACES } from "../spec/services";
-import { FIELD_MANAGER, METALLB_NAMESPACE, TRUSTED_NAMESPACES } from "../spec/wellKnown";
+import {
+  CEPH_NAMESPACE,
+  FIELD_MANAGER,
+  METALLB_NAMESPACE,
+  NFS_NAMESPACE,
+  TRUSTED_NAMESPACES,
+} from "../spec/wellKnown";
 import type { Kube } from "./kube";
-import type { ApiObject, Controller, NodeObject } from "./objects";
+import type { ApiObject, Controller, Labels, NodeObject } from "./objects";
 
 /** Calico in a running cluster. */
 export interface CalicoFacts {
@@ -33,6 +39,22 @@ export async function readCalico(kube: Kube): Promise<CalicoFacts> {
     version: installation?.status?.calicoVersion?.replace(/^v/, "") ?? "",
     adminPolicies: found.flat(),
   };
+}
+
+/** The volumes of Ceph that a driver which knows only this cluster can't mount. It lists them only if the package's class has another id. */
+export async function readOtherCephVolumes(
+  kube: Kube,
+  clusterId: string,
+): Promise<{ name: string; clusterId: string }[]> {
+  const own = await kube.get<{ parameters?: Labels }>("/apis/storage.k8s.io/v1/storageclasses/ceph-rbd-ssd");
+  const earlier = own?.parameters?.["clusterID"] ?? clusterId;
+  if (earlier === clusterId) return [];
+  const volumes = await kube.list<ApiObject & { spec: { csi?: { volumeAttributes?: Labels } } }>(
+    "/api/v1/persistentvolumes",
+  );
+  return volumes
+    .filter(({ spec }) => spec.csi?.volumeAttributes?.["clusterID"] === earlier)
+    .map(({ metadata }) => ({ name: metadata.name, clusterId: earlier }));
 }
 
 /** The nodes' runtimes, and the images in the package's namespaces. */
@@ -69,6 +91,9 @@ const COLLECTIONS = {
   persistentvolumeclaims: "/api/v1",
 };
 
+/** The add-ons that are Helm releases. Each has the name of its namespace. */
+const HELM_RELEASES = [CEPH_NAMESPACE, NFS_NAMESPACE];
+
 /** The claims of the add-ons' StatefulSets, which outlive them. */
 const OWN_CLAIM = /^persistentvolumeclaims\/data-(prometheus|alertmanager|loki|victoria-logs|mysql)-\d+$/;
 
@@ -86,9 +111,9 @@ export async function readChangingNamespaces(
     const lists = Object.entries(COLLECTIONS).map(async ([kind, group]) =>
       (await kube.list<ApiObject>(`${group}/namespaces/${name}/${kind}`)).flatMap((one) => {
         const id = `${kind}/${one.metadata.name}`;
-        // The package's Helm releases have the names of their namespaces.
         const ofAddOn =
-          OWN_CLAIM.test(id) || one.metadata.annotations?.["meta.helm.sh/release-name"] === name;
+          OWN_CLAIM.test(id) ||
+          (HELM_RELEASES.includes(name) && one.metadata.annotations?.["meta.helm.sh/release-name"] === name);
         return isOwn(one) || (isOwn(namespace) && ofAddOn) ? [] : id;
       }),
     );

@@ -2,11 +2,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { seenIn } from "../host/advisedError";
 import { retry } from "../host/retry";
-import { readCalico, readChangingNamespaces } from "../observe/addOns";
+import { readCalico, readChangingNamespaces, readOtherCephVolumes } from "../observe/addOns";
 import type { Observation } from "../observe/observation";
 import type { RunningCluster } from "../observe/runningCluster";
+import { cephRefusals, namespaceRefusals } from "../plan/addOns";
 import { calicoObstacles, dropsAdminPolicies } from "../plan/calico";
-import { namespaceRefusals } from "../plan/namespaces";
 import { quotaRefusals } from "../plan/quota";
 import { storedNamespaces } from "../resources/change/storedState";
 import { GIB } from "../spec/profiles";
@@ -29,20 +29,22 @@ export async function refusalsOfSettings(
   ];
 }
 
-/** Why add-ons can't be switched on or off. */
+/** Why add-ons can't be switched on or off, or be changed. What can't be read passes, as this run may be the one that repairs the API. */
 export async function refusalsOfAddOns(cluster: RunningCluster, spec: ClusterSpec): Promise<string[]> {
-  const wanted = addOnNamespaces(spec);
-  // This run may be the one that repairs the API.
-  const seen = await cluster
-    .inTime(retry(10, () => readChangingNamespaces(cluster.kube, wanted)))
-    .catch(async (error: unknown) => {
-      await pulumi.log.info(`Not checked: the add-ons' namespaces. Reason: ${seenIn(error)}`);
-      return [];
-    });
-  // Reading the state is slow.
-  return seen.some(({ foreign }) => foreign.length > 0)
-    ? namespaceRefusals(seen, wanted, await storedNamespaces())
-    : [];
+  const [wanted, { ceph }] = [addOnNamespaces(spec), spec.storage];
+  const look = async (): Promise<string[]> => {
+    const seen = await readChangingNamespaces(cluster.kube, wanted);
+    // Reading the state is slow.
+    const stored = seen.some(({ foreign }) => foreign.length > 0) ? await storedNamespaces() : [];
+    const volumes = ceph ? await readOtherCephVolumes(cluster.kube, ceph.clusterId) : [];
+    return [...namespaceRefusals(seen, wanted, stored), ...cephRefusals(volumes)];
+  };
+  return cluster.inTime(retry(10, look)).catch(async (error: unknown) => {
+    await pulumi.log.warn(
+      `Not checked: whether an edit of the add-ons harms your workloads. Reason: ${seenIn(error)}`,
+    );
+    return [];
+  });
 }
 
 /** A preview leaves to `up` what it can't read. */

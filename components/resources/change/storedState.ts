@@ -17,11 +17,13 @@ export function hostsOfRemoval(command: unknown): Wanted["known"] {
 
 /** The hosts for which the state holds a wipe, also those that have joined in a failed `up`; none if the engine does not tell. */
 export async function storedHosts(): Promise<Wanted["known"]> {
-  return Object.values(await storedResources()).flatMap(({ outputs: { delete: command } = {} }) => {
-    const [, name, address] =
-      / wipe host=(\S+) address=(\S+)$/.exec(typeof command === "string" ? command : "") ?? [];
-    return name === undefined ? [] : [{ name, address }];
-  });
+  return Object.values(await storedResources().catch((): Stored => ({}))).flatMap(
+    ({ outputs: { delete: command } = {} }) => {
+      const [, name, address] =
+        / wipe host=(\S+) address=(\S+)$/.exec(typeof command === "string" ? command : "") ?? [];
+      return name === undefined ? [] : [{ name, address }];
+    },
+  );
 }
 
 /** The namespaces that `HaCluster` has in the state, and so deletes when its config no longer needs them. */
@@ -33,11 +35,11 @@ export async function storedNamespaces(): Promise<string[]> {
 
 type Stored = Record<string, { outputs?: { delete?: unknown; metadata?: { name?: string } } }>;
 
-/** By URN; none if the engine does not tell. */
+/** By URN. */
 async function storedResources(): Promise<Stored> {
   // A function of the engine, for which the SDK has no wrapper.
   const state = pulumi.runtime.invoke("pulumi:pulumi:readStackResourceOutputs", {
     stackName: ownStack(),
   }) as Promise<{ outputs: Stored }>;
-  return (await state.catch(() => ({ outputs: {} }))).outputs;
+  return (await state).outputs;
 }

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { retry } from "../../../components/host/retry";
-import { readCalico, readChangingNamespaces } from "../../../components/observe/addOns";
+import { readCalico, readChangingNamespaces, readOtherCephVolumes } from "../../../components/observe/addOns";
 import { backendsDown } from "../../../components/observe/backends";
-import { namespaceRefusals } from "../../../components/plan/namespaces";
+import { cephRefusals, namespaceRefusals } from "../../../components/plan/addOns";
 import { ApiServer } from "../node/apiServer";
 
 describe("the preview's look at a real API server", () => {
@@ -45,7 +45,11 @@ describe("the preview's look at a real API server", () => {
         });
     };
     await make("mysql", {}, { "data-mysql-0": {} });
-    await make("monitoring", own, { "data-prometheus-0": {}, made: own, tempo: {} });
+    await make("monitoring", own, {
+      "data-prometheus-0": {},
+      made: own,
+      tempo: { "meta.helm.sh/release-name": "monitoring" },
+    });
     await make("ceph-csi-rbd", own, { driver: { "meta.helm.sh/release-name": "ceph-csi-rbd" } });
     await make("velero", {}, {});
     const refused = async (wanted: string[], stored = ["monitoring", "ceph-csi-rbd"]) =>
@@ -62,6 +66,28 @@ describe("the preview's look at a real API server", () => {
     );
     // A restore has brought the namespace back, which no run deletes.
     assert.equal(await refused([], []), "");
+  });
+
+  it("refuses another id of Ceph while a volume has the earlier one", async () => {
+    const refused = async (id: string) => cephRefusals(await readOtherCephVolumes(api.kube, id)).join();
+    const [driver, parameters] = ["rbd.csi.ceph.com", { clusterID: "first" }];
+    assert.equal(await refused("first"), "");
+    await api.kube.create("/apis/storage.k8s.io/v1/storageclasses", {
+      metadata: { name: "ceph-rbd-ssd" },
+      provisioner: driver,
+      parameters,
+    });
+    assert.equal(await refused("second"), "");
+    await api.kube.create("/api/v1/persistentvolumes", {
+      metadata: { name: "pv1" },
+      spec: {
+        accessModes: ["ReadWriteOnce"],
+        capacity: { storage: "1Gi" },
+        csi: { driver, volumeHandle: "image", volumeAttributes: parameters },
+      },
+    });
+    assert.equal(await refused("first"), "");
+    assert.match(await refused("second"), /pv1\. Safe path: write first again/);
   });
 
   it("knows Calico's version and both kinds of admin policies, whichever definitions exist", async () => {
