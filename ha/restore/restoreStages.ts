@@ -5,6 +5,8 @@ import type { Reporter } from "../../components/steps/reporter";
 import type { Remote } from "../../components/host/remote";
 import type { ReachableHosts } from "./restoreHosts";
 import { afterRestore } from "../../components/steps/converge";
+import { endStalledBackups } from "../../components/steps/stalledBackups";
+import { seenIn } from "../../components/host/advisedError";
 import type { Interrupted } from "../backup/snapshots";
 import { alarmsOn, endAlarms } from "../etcd/alarms";
 import { statusOf } from "../etcd/member";
@@ -93,7 +95,14 @@ export async function finish(run: HaRun, { members, masters }: ReachableHosts): 
   const { progress } = run;
   const { hosts } = run.cluster;
   const running = masters.map(({ host }) => host.name);
-  for (const problem of running.length > 0 ? await afterRestore(run, wantedOf(hosts), running) : []) {
+  const problems = running.length > 0 ? await afterRestore(run, wantedOf(hosts), running) : [];
+  if (running.length > 0)
+    await endStalledBackups(run.cluster.kube).catch((error: unknown) =>
+      progress.say(
+        `Velero was not checked: ${seenIn(error)}. Next: see "Check the backups" in docs/operations/backup.md`,
+      ),
+    );
+  for (const problem of problems) {
     progress.say(
       `not done: ${problem}. Next: repair that; then pulumi up, which does the rest or says what to do`,
     );
