@@ -10,7 +10,7 @@ import type { NamedSecrets } from "./objects/secrets";
 import { Samples } from "./addons/samples";
 import { tolerationsOf } from "./spec/hosts/taints";
 import type { ScrapeTarget } from "./spec/scrapeTarget";
-import { anySample } from "./spec/services";
+import { ADD_ON_NAMESPACES, addOnNamespaces, anySample } from "./spec/services";
 import { databaseClass } from "./spec/storageClasses";
 import type { ClusterSpec, ServicesSpec } from "./spec/types";
 import { METALLB_NAMESPACE, MONITORING_NAMESPACE } from "./spec/wellKnown";
@@ -112,6 +112,7 @@ export function clusterServices(
       {
         ...common,
         backup: { ...backup, excludedNamespaces },
+        unusedNamespaces: ADD_ON_NAMESPACES.filter((one) => !addOnNamespaces(cluster).includes(one)),
         cluster: egress,
         earlierPassword: earlierBackupPassword,
       },

@@ -119,7 +119,8 @@ describe("backup of workloads", () => {
     const template = at(inputs["spec"], "template") as Record<string, unknown>;
     const excluded = template["excludedNamespaces"] as string[];
     for (const namespace of ["kube-system", "monitoring", "velero"]) assert.ok(excluded.includes(namespace));
-    assert.ok(!excluded.includes("default"));
+    // The cluster has no Ceph, so a namespace of that name is the operator's.
+    for (const namespace of ["default", "ceph-csi-rbd"]) assert.ok(!excluded.includes(namespace));
     assert.equal(template["defaultVolumesToFsBackup"], true);
     assert.equal(template["ttl"], "720h0m0s");
     const policy = await object("ConfigMap", (template["resourcePolicy"] as { name: string }).name);

@@ -27,6 +27,7 @@ export function schedule(
   backup: BackupSpec,
   after: pulumi.Resource[],
   opts: pulumi.CustomResourceOptions,
+  unusedNamespaces: readonly string[] = [],
 ): pulumi.Resource {
   const metadata = { namespace: BACKUP_NAMESPACE };
   const policy = new kubernetes.core.v1.ConfigMap(
@@ -40,7 +41,7 @@ export function schedule(
       apiVersion: "velero.io/v1",
       kind: "Schedule",
       metadata: { ...metadata, name: SCHEDULE },
-      spec: { schedule: backup.schedule, template: backupTemplate(backup) },
+      spec: { schedule: backup.schedule, template: backupTemplate(backup, unusedNamespaces) },
     },
     { ...opts, dependsOn: [policy, ...after] },
   );
@@ -52,12 +53,16 @@ export function schedule(
  *
  * @see https://velero.io/docs/v1.18/api-types/backup/
  */
-function backupTemplate({ retentionDays, excludedNamespaces }: BackupSpec): object {
+function backupTemplate(
+  { retentionDays, excludedNamespaces }: BackupSpec,
+  unused: readonly string[],
+): object {
+  const system = SYSTEM_NAMESPACES.filter((name) => !unused.includes(name));
   return {
     storageLocation: LOCATION,
     ttl: `${retentionDays * 24}h0m0s`,
     includedNamespaces: ["*"],
-    excludedNamespaces: [...new Set([...SYSTEM_NAMESPACES, ...excludedNamespaces])],
+    excludedNamespaces: [...new Set([...system, ...excludedNamespaces])],
     // A restore into a new cluster needs them too: custom resource definitions, roles, storage classes.
     includeClusterResources: true,
     // Copies the files instead of making snapshots, which local volumes and NFS don't have.

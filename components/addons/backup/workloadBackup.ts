@@ -27,6 +27,8 @@ export interface WorkloadBackupArgs {
   secrets?: NamedSecrets;
   /** The password of the copies that the bucket has already, unless `backup` names one; by default a new one is generated. */
   earlierPassword?: pulumi.Input<string> | undefined;
+  /** Namespaces of add-ons that are off, such as `monitoring`, which are then backed up like your own; none by default. */
+  unusedNamespaces?: readonly string[];
   /** Whether control plane nodes with the label `node-role.kubernetes.io/worker` count as workers; false by default. */
   controlPlaneWorks?: boolean;
   /** Resources to wait for: nodes on which Velero can run. */
@@ -63,7 +65,7 @@ export class WorkloadBackup extends pulumi.ComponentResource {
     const velero = server(name, backup, egress, prerequisites, child);
     const agent = nodeAgent(name, backup, args.controlPlaneWorks ?? false, egress, prerequisites, child);
     this.repositoryPassword = password.value;
-    this.ready = [velero, schedule(name, backup, [velero, agent], child)];
+    this.ready = [velero, schedule(name, backup, [velero, agent], child, args.unusedNamespaces)];
     this.registerOutputs();
   }
 }
