@@ -12,6 +12,7 @@ import { ADVISED_CALICO } from "../../components/spec/programVersions";
 import { builtWith, readRecord, type BuiltWith } from "../../components/spec/record/builtWith";
 import { plural } from "../../components/spec/rules";
 import { secretNames } from "../../components/spec/secretNames";
+import { addOnNamespaces } from "../../components/spec/services";
 import type { ClusterSpec } from "../../components/spec/types";
 import { CLUSTER_KEY, SHARED_KEY } from "../../components/stack/sharedSettings";
 import { messageOf } from "../shared/errors";
@@ -81,7 +82,12 @@ export function review(stack: string, base: Reading, head: Reading): Review {
     };
   }
   const warnings = [...uncompared, ...warningsOf(spec, head)];
-  if (typeof before === "object") return { stack, warnings, ...change(before, { spec, written: head }) };
+  if (typeof before === "object")
+    return {
+      stack,
+      warnings: [...deletions(before.spec, spec), ...warnings],
+      ...change(before, { spec, written: head }),
+    };
   const summary =
     before === undefined ? `new cluster of ${plural(hostsIn(head.cluster).size, "host")}` : "not compared";
   return { stack, summary, warnings, notChecked: ["whether the hosts are fit for a build: ha check"] };
@@ -189,6 +195,7 @@ function change(base: Side, { spec, written }: Side): Omit<Review, "stack"> {
       ...notChecked,
       ...(rotation.stages.length > 0 ? ["pods and tokens that still need an old key"] : []),
       ...(calico ? [`AdminNetworkPolicies, which Calico ${spec.versions.calico} does not enforce`] : []),
+      ...uncheckedEdits(base.spec, spec),
       ...(added.length > 0 ? ["whether the new hosts are fit: ha check"] : []),
       ...assumed.map(
         ([path]) => `the running ${path}: the base names none, so that of a new cluster is assumed`,
@@ -196,6 +203,28 @@ function change(base: Side, { spec, written }: Side): Omit<Review, "stack"> {
       "whether the last pulumi up ran the base config to its end",
     ],
   };
+}
+
+/** The namespaces of the add-ons that are on only in the first config. */
+function namespacesOnlyOf(one: ClusterSpec, other: ClusterSpec): string[] {
+  return addOnNamespaces(one).filter((name) => !addOnNamespaces(other).includes(name));
+}
+
+function deletions(base: ClusterSpec, spec: ClusterSpec): string[] {
+  return namespacesOnlyOf(base, spec).map(
+    (name) => `up deletes the namespace ${name} with all that is in it, including the data of local volumes`,
+  );
+}
+
+/** What components/stack/editRefusals.ts asks the running cluster. */
+function uncheckedEdits(base: ClusterSpec, spec: ClusterSpec): string[] {
+  const namespaces = [...namespacesOnlyOf(base, spec), ...namespacesOnlyOf(spec, base)];
+  const [was, now] = [base, spec].map(({ storage }) => storage.ceph?.clusterId);
+  return [
+    ...(namespaces.length > 0 ? [`workloads and claims of yours in ${namespaces.join(", ")}`] : []),
+    ...(spec.etcd.quotaBytes < base.etcd.quotaBytes ? ["whether etcd's database fits the lower quota"] : []),
+    ...(was && now && was !== now ? [`volumes of the Ceph cluster ${was}`] : []),
+  ];
 }
 
 function warningsOf(spec: ClusterSpec, { values }: Written): string[] {

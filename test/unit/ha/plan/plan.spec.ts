@@ -29,6 +29,16 @@ describe("ha plan", () => {
     match((await plan()).text, /^dev .* no change.*\nprod .* 1 host added[^]*1\. join worker-4/m);
   });
 
+  it("warns that an add-on's namespace is deleted, and says what it has not looked at", async () => {
+    cpSync(PROD, "without");
+    edit(PROD, "profile: small", "profile: small\n    samples: { mysql: { enabled: true } }");
+    commit();
+    cpSync("without", PROD);
+    const { code, text } = await plan();
+    equal(code, 1, text);
+    match(text, /deletes the namespace mysql[^]*Not checked[^]*claims of yours in mysql/);
+  });
+
   it("names every host that leaves, and what only the cluster can tell", async () => {
     cpSync(PROD, "three");
     edit(PROD, "profile: small", "profile: medium");
