@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { basename, dirname } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { Option, type Command } from "commander";
 import { shellQuote } from "../../components/host/quote";
 import { formatProblems } from "../../components/spec/problems";
@@ -103,7 +103,8 @@ async function fileOf({ configFile, stack }: InitOptions): Promise<string> {
       "there is no Pulumi.yaml here. Next: run ha in the project's directory, or name a file by --config-file",
     );
   // A stack's full name is ORGANIZATION/PROJECT/STACK.
-  return `Pulumi.${basename(stack ?? (await selectedStack()))}.${ending}`;
+  const file = `Pulumi.${basename(stack ?? (await selectedStack()))}.${ending}`;
+  return join(new Project(WORKING_TREE).directory, file);
 }
 
 function report({ config, spec, leftOut }: Written, site: Site, { from }: InitOptions): string {

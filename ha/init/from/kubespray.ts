@@ -11,6 +11,9 @@ import { readNetwork } from "./kubesprayNetwork";
 import { readEndpoint, readSettings } from "./kubesprayVariables";
 import { jumpOfArguments, OWN_ROUTE } from "./sshOptions";
 
+/** Variables that may differ between nodes, while the config has one section `kubelet`. */
+const OF_KUBELET = /^kubelet_|^eviction_hard$|^(system|kube)_(\w+_)?reserved$/;
+
 /** Kubespray's groups for each role, with the names of its earlier releases. */
 const GROUPS: readonly (readonly [RoleName, readonly string[]])[] = [
   ["control-plane", ["kube_control_plane", "kube-master", "kube_master"]],
@@ -70,6 +73,7 @@ export function kubespraySite(inventory: Inventory, file: string): Site {
   readFeatures(cluster, carried);
 
   const unreadByCluster = new Set(cluster.unread());
+  const ofKubelet = Object.keys(common).filter((key) => OF_KUBELET.test(key) && !unreadByCluster.has(key));
   const unread = new Set<string>();
   const hosts = names.map((name) => {
     const variables = variablesOf(name);
@@ -79,6 +83,8 @@ export function kubespraySite(inventory: Inventory, file: string): Site {
       if (!isDeepStrictEqual(variables[key], common[key])) unread.add(key);
       else for (const path of unreadByCluster) if (path.split(".")[0] === key) unread.add(path);
     }
+    for (const key of ofKubelet.filter((one) => !isDeepStrictEqual(variables[one], common[one])))
+      carried.leave(`other nodes' ${key}`, `all nodes get the value of ${first}`);
     return host;
   });
   const others = all.filter((name) => !names.includes(name) && name !== bastion);

@@ -105,6 +105,14 @@ describe("ha init --from, for kinds of real sites", () => {
       assert.match(changed, /without a counterpart: kubelet_config_extra_args.cpuManagerPolicy$/);
     });
 
+    it("of the kubelet are named if only the control plane has them", () => {
+      const { changed } = convert(
+        `${HOSTS}[kube_node]\nw1\n[kube_control_plane:vars]\nkubelet_max_pods=30\n`,
+      );
+      assert.match(changed, /other nodes' kubelet_max_pods: all nodes get the value of /);
+      assert.doesNotMatch(convert(inventory("kubelet_max_pods=30")).changed, /kubelet_max_pods/);
+    });
+
     it("give way to the port of --load-balancer", () => {
       const text = inventory("kube_apiserver_port=8443");
       assert.equal(convert(text, { loadBalancer: "api.example.com:443" }).spec.endpoint.port, 443);
