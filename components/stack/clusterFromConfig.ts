@@ -85,7 +85,7 @@ export async function clusterFromConfig(
   const memory = { hosts: access?.hosts, record: before && readRecord(before) };
   const announced = (before ?? access) && (await previewPlan(spec, memory, privateKey));
   const rotationSeen = spec.rotation && access && (await previewRotation(spec, access.hosts, privateKey));
-  const warned = access && warnOfUnreachableHosts(spec, access.hosts, privateKey);
+  const warned = access && warnOfUnreachableHosts(spec, access.hosts, privateKey, access);
   const newHosts = new NewHostsCheck(spec, access?.hosts);
   const args = {
     ...config.charts(spec.versions),

@@ -29,6 +29,10 @@ export class StackConfig {
         `the config of the stack ${pulumi.getStack()} has no key ${NAMESPACE}:cluster. Likely cause: a new stack, or ${file} is not here. ` +
           "Next: for a new cluster: ha init --vip ADDRESS HOST HOST HOST (docs/init.md); for a running one, put its file back",
       );
+    if (isSecret(CLUSTER_KEY))
+      void pulumi.log.warn(
+        `parts of ${CLUSTER_KEY} are encrypted, but its values are stored in clear, in the state and on the hosts. Next: keep secrets in keys of their own: docs/secrets.md`,
+      );
     const cluster = asWritten(this.config.requireObject("cluster"), file, CLUSTER_KEY);
     const shared = isSecret(SHARED_KEY) ? undefined : fromPulumi(this.config.get("shared"));
     return withoutStackTrace(() =>

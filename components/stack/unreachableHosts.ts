@@ -7,6 +7,11 @@ import type { ClusterSpec, HostSpec } from "../spec/types";
 import { plainKey } from "../host/connection";
 import { allHosts, onceEach } from "../spec/hosts/roles";
 
+type StoredKey = { readonly sshPrivateKey?: string | undefined };
+
+const EARLIER_LOGIN =
+  ". The wipe uses the ssh settings of the last pulumi up: if you have changed them, let the earlier ones work on this host";
+
 /**
  * Warns of dead hosts that `pulumi up` needs, and names the cure, which Pulumi's own error does not. They are the oldest master, where the checks
  * run, and the hosts that leave, which are wiped. Warns as well of hosts that are marked as lost and live. It does nothing in previews, as CI
@@ -14,14 +19,16 @@ import { allHosts, onceEach } from "../spec/hosts/roles";
  *
  * @param before hosts of the cluster's last complete `up`
  * @param privateKey private ssh key; default: the ssh agent of SSH_AUTH_SOCK
+ * @param stored the key of that `up`, with which Pulumi wipes a host; by default the same
  */
 export async function warnOfUnreachableHosts(
   cluster: ClusterSpec,
   before: readonly HostSpec[],
   privateKey?: pulumi.Input<string>,
+  stored?: StoredKey,
 ): Promise<void> {
   if (pulumi.runtime.isDryRun() || !hasEngine()) return;
-  const warnings = await unreachableHosts(cluster, before, await plainKey(privateKey));
+  const warnings = await unreachableHosts(cluster, before, await plainKey(privateKey), stored);
   await Promise.all(warnings.map((warning) => pulumi.log.warn(warning)));
 }
 
@@ -30,6 +37,7 @@ export async function unreachableHosts(
   cluster: ClusterSpec,
   before: readonly HostSpec[],
   key: string | undefined,
+  stored: StoredKey = { sshPrivateKey: key },
 ): Promise<string[]> {
   const listed = new Set([...allHosts(cluster), ...cluster.lostHosts].map(({ name }) => name));
   const leaving = before.filter(({ name }) => !listed.has(name));
@@ -49,11 +57,13 @@ export async function unreachableHosts(
     ]),
   ];
   const warnings = needed.map(async ([host, problem, cure]) => {
-    const error = await loginProblem(host, key);
-    if (error instanceof LoginError) return [`${host.name} ${problem}, but: ${error.message}`];
+    const leaves = leaving.includes(host);
+    const error = await loginProblem(host, leaves ? stored.sshPrivateKey : key);
+    if (error instanceof LoginError)
+      return [`${host.name} ${problem}, but: ${error.message}${leaves ? EARLIER_LOGIN : ""}`];
     if (!(error instanceof UnreachableError)) return [];
     return [
-      `${host.name} ${problem}, but it does not answer by ssh (${seenIn(error)}). If it is permanently lost, ${cure}; otherwise start it. Then run pulumi up again`,
+      `${host.name} ${problem}, but it does not answer by ssh (${seenIn(error)}). If it is permanently lost, ${cure}; otherwise start it. Then run pulumi up again${leaves ? EARLIER_LOGIN : ""}`,
     ];
   });
   return (await Promise.all([...warnings, ...returnedHosts(cluster, key)])).flat();

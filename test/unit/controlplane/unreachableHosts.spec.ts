@@ -27,7 +27,8 @@ describe("unreachableHosts", () => {
       ...["master-1", "worker-3"].map(
         (name) =>
           `${name} has left the config, and has to be wiped, but ${silent(name)}. ` +
-          `If it is permanently lost, put its entry back, with \`lost: true\`; ${end}`,
+          `If it is permanently lost, put its entry back, with \`lost: true\`; ${end}. ` +
+          "The wipe uses the ssh settings of the last pulumi up: if you have changed them, let the earlier ones work on this host",
       ),
     ]);
   });
