@@ -73,6 +73,11 @@ describe("the client of etcd, with three real members, of which the config lacks
     if (folder !== "") rmSync(folder, { recursive: true, force: true });
   });
 
+  it("tells the size of the database", async () => {
+    const bytes = await etcd.largestDatabase();
+    assert(bytes >= 4096 && bytes < 2 ** 20, String(bytes));
+  });
+
   it("knows the leader, and hands the leadership to another member", async () => {
     const members = await etcd.members();
     const [from, to] = [members.find(({ leads }) => leads)!, members.find(({ leads }) => !leads)!];
