@@ -59,13 +59,16 @@ export function anySample(samples: ClusterSpec["samples"]): boolean {
   return pageSamples(samples).length > 0 || samples.mysql.enabled;
 }
 
+/** The namespace and the config key of each sample that serves pages. */
+const PAGE_SAMPLES = [
+  ["web-app", "webApp"],
+  ["distributed-app", "distributedApp"],
+  ["nginx-ha", "nginxHa"],
+] as const;
+
 /** Samples that are on and serve pages, by nginx: each its namespace's name. */
-export function pageSamples({ webApp, distributedApp, nginxHa }: ClusterSpec["samples"]): string[] {
-  return [
-    ...(webApp ? ["web-app"] : []),
-    ...(distributedApp ? ["distributed-app"] : []),
-    ...(nginxHa ? ["nginx-ha"] : []),
-  ];
+export function pageSamples(samples: ClusterSpec["samples"]): string[] {
+  return PAGE_SAMPLES.filter(([, key]) => samples[key]).map(([name]) => name);
 }
 
 /** Whether the add-on of each namespace is on. */
@@ -76,9 +79,9 @@ const NAMESPACES: Readonly<Record<string, (services: ServiceInputs) => unknown>>
   [MONITORING_NAMESPACE]: ({ monitoring, logs }) => monitoring.enabled || logs.enabled,
   [BACKUP_NAMESPACE]: ({ backup }) => backup,
   [METALLB_NAMESPACE]: ({ metallb }) => metallb,
-  "web-app": ({ samples }) => samples.webApp,
-  "distributed-app": ({ samples }) => samples.distributedApp,
-  "nginx-ha": ({ samples }) => samples.nginxHa,
+  ...Object.fromEntries(
+    PAGE_SAMPLES.map(([name, key]) => [name, ({ samples }: ServiceInputs) => samples[key]]),
+  ),
   mysql: ({ samples }) => samples.mysql.enabled,
 };
 
