@@ -4,7 +4,7 @@ import { CAS, configureOwnCas } from "../../support/ownCas";
 import { EXTERNAL, withCluster } from "../../support/cluster";
 import { MEMBERS } from "../../../../lab/hostCommands";
 import { quotas, upWithQuota } from "../../support/etcd";
-import { lab, runOn, progress } from "../../support/lab";
+import { assertUpChangesNothing, editConfig, failingUp, lab, runOn, progress, up } from "../../support/lab";
 import { ApiProbe, textOf } from "../../../../lab/probes/apiProbe";
 import { refusedPreview } from "../../support/preview";
 
@@ -43,5 +43,27 @@ describe("a change of a running cluster's config", () => {
   it("to etcd's quota can be reverted", async () => {
     await upWithQuota(undefined);
     assert.deepEqual(await quotas(), [8, 8, 8]);
+  });
+
+  it("that fails half-way on a host is undone there when the edit is taken back", async () => {
+    const onBalancers = (command: string) => Promise.all(["lb1", "lb2"].map((host) => runOn(host, command)));
+    const intervals = () => onBalancers("awk '/advert_int/ { print $2 }' /etc/keepalived/keepalived.conf");
+    const before = await intervals();
+    // The last file that the phase writes can't be replaced.
+    const note = "/var/lib/ha-kubernetes/peers";
+    await onBalancers(`echo other >/run/other && mount --bind /run/other ${note}`);
+    let section: object | undefined;
+    await editConfig((cluster) => {
+      section = cluster["loadBalancer"] as object | undefined;
+      cluster["loadBalancer"] = { ...section, advertSeconds: 0.5 };
+    });
+    await failingUp();
+    assert((await intervals()).includes("0.5"));
+
+    await onBalancers(`umount ${note}`);
+    await editConfig((cluster) => (cluster["loadBalancer"] = section));
+    await up();
+    assert.deepEqual(await intervals(), before);
+    await assertUpChangesNothing();
   });
 });
