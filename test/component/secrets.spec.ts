@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { CANARY, type Run, type Wire } from "./support/engine";
+import { mock } from "node:test";
+import * as pulumi from "@pulumi/pulumi";
+import { StackConfig } from "../../components/stack/stackConfig";
+import { CANARY, record, type Run, type Wire } from "./support/engine";
 import { build, example, exampleRun } from "./support/stacks";
 import { inClear, reveal, secretIn, text } from "./support/wire";
 
@@ -109,5 +112,26 @@ describe("secrets of a role", () => {
   it("leave the kubeconfig secret", async () => {
     const { outputs } = (await exampleRun("small")).named("dev");
     assert.match(text(secretIn(outputs["kubeconfig"])), /server: https:\/\/192\.168\.10\.100:6443/);
+  });
+});
+
+describe("a secret inside the cluster's config", () => {
+  /** What the program prints when it reads a config with these encrypted keys. */
+  async function warnings(secretKeys: string[]): Promise<string> {
+    // Without an engine Pulumi prints its warnings.
+    const warn = mock.method(console, "warn", () => undefined);
+    await record(() => {
+      pulumi.runtime.setAllConfig({ "ha-kubernetes:cluster": "{}" }, secretKeys);
+      new StackConfig().cluster();
+    }).finally(() => {
+      warn.mock.restore();
+      pulumi.runtime.setAllConfig({});
+    });
+    return warn.mock.calls.map((call) => String(call.arguments[0])).join("\n");
+  }
+
+  it("gets a warning, as the state has it in clear", async () => {
+    assert.match(await warnings(["ha-kubernetes:cluster"]), /encrypted.*in clear/);
+    assert.equal(await warnings([]), "");
   });
 });

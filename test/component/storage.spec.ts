@@ -82,6 +82,17 @@ describe("storage", () => {
     });
   });
 
+  it("restarts the provisioner of local volumes for another helper pod, which it reads only at its start", async () => {
+    const podsWith = async (busybox: string) => {
+      const config = written("small", (cluster) => (cluster["versions"] = { busybox }));
+      const deployments = (await build(parseCluster(config))).of("kubernetes:apps/v1:Deployment");
+      return deployments
+        .filter(({ name }) => name.includes("local-path"))
+        .map(({ inputs }) => inputs["spec"]);
+    };
+    assert.notDeepEqual(await podsWith("1.36.1"), await podsWith("1.37.0"));
+  });
+
   it("makes one default class, and fast-ssd if possible, for every choice of storage", async () => {
     const kinds: [object, string[]][] = [
       [{}, ["local-path*", "fast-ssd"]],

@@ -1,9 +1,10 @@
-import { deepEqual } from "node:assert/strict";
+import { deepEqual, match } from "node:assert/strict";
 import { unreachableHosts } from "../../../components/stack/unreachableHosts";
 import { parseCluster } from "../../../components/spec/parse";
 import type { HostSpec } from "../../../components/spec/types";
-import { freePort } from "../../plugins/support/sshd";
+import { freePort, startSshd } from "../../plugins/support/sshd";
 import { goodConfig, without } from "../spec/configs";
+import { need } from "../support/programs";
 
 let port = 0;
 
@@ -31,6 +32,26 @@ describe("unreachableHosts", () => {
           "The wipe uses the ssh settings of the last pulumi up: if you have changed them, let the earlier ones work on this host",
       ),
     ]);
+  });
+
+  it("tries a host that leaves with the key of the last run, which its wipe will use", async function () {
+    need(this, "sshd");
+    const [sshd, other] = [await startSshd(), await startSshd()];
+    try {
+      const cluster = parseCluster(goodConfig());
+      const ssh = { address: "127.0.0.1", port: sshd.port, user: sshd.user, hostKey: sshd.hostKey };
+      const leaving: HostSpec = { name: "w9", role: "worker", address: "192.0.2.99", ssh };
+      const hosts = { ...cluster.hosts, masters: [] };
+      const warnings = (now: string, sshPrivateKey: string) =>
+        unreachableHosts({ ...cluster, hosts }, [leaving], now, { sshPrivateKey });
+      deepEqual(await warnings(other.privateKey, sshd.privateKey), []);
+      match(
+        (await warnings(sshd.privateKey, other.privateKey)).join(),
+        /^w9 .*settings of the last pulumi up/,
+      );
+    } finally {
+      await Promise.all([sshd.stop(), other.stop()]);
+    }
   });
 
   it("says nothing of lost hosts that don't answer", async () => {

@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { mock } from "node:test";
 import { Command } from "commander";
@@ -48,8 +48,9 @@ describe("ha init", () => {
   beforeEach(() => knownHosts([]));
 
   let printed = "";
-  async function init(...args: string[]): Promise<void> {
-    const program = new Command().option("--config-file <file>").exitOverride();
+  const init = (...args: string[]) => initWith(["--config-file", file()], args);
+  async function initWith(options: string[], args: string[]): Promise<void> {
+    const program = new Command().option("--config-file <file>").option("--stack <name>").exitOverride();
     addInit(program);
     const { isTTY } = process.stdin;
     process.stdin.isTTY = false;
@@ -57,10 +58,9 @@ describe("ha init", () => {
     const write = mock.method(process.stderr, "write", (text: string) => Boolean((printed += text)));
     const login = ["--identity", join(first.folder, "user"), "--known-hosts", join(folder(), "known")];
     try {
-      await program.parseAsync(
-        ["--config-file", file(), "init", "--vip", "192.168.10.100", ...login, ...args],
-        { from: "user" },
-      );
+      await program.parseAsync([...options, "init", "--vip", "192.168.10.100", ...login, ...args], {
+        from: "user",
+      });
     } finally {
       write.mock.restore();
       process.stdin.isTTY = isTTY;
@@ -108,6 +108,18 @@ describe("ha init", () => {
     process.chdir(folder());
     await init("--yes", ...targets()).finally(() => process.chdir(checkout));
     assert.match(printed, /overrides.*\n- kubernetesVersion\n- ssh\.user\n\n.*inherits.*\n- ssh\.port\n/);
+  });
+
+  it("writes a stack's file into the project's stackConfigDir", async () => {
+    writeFileSync(join(folder(), "Pulumi.yaml"), "name: site\nstackConfigDir: stacks\n");
+    mkdirSync(join(folder(), "stacks"));
+    const checkout = process.cwd();
+    process.chdir(folder());
+    await initWith(["--stack", "office"], ["--yes", ...targets()]).finally(() => process.chdir(checkout));
+    assert.deepEqual(
+      [existsSync(join(folder(), "stacks", "Pulumi.office.yaml")), existsSync(file())],
+      [true, false],
+    );
   });
 
   it("shows the fingerprints of unknown keys, and logs in nowhere without consent", async () => {
