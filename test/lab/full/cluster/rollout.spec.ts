@@ -84,8 +84,8 @@ describe("an update of the package that changes containerd, kubelet and etcd", (
   });
 
   it("is undone the same way", async () => {
-    const [first] = await restarts("containerd", MASTERS);
+    const changed = await uptime();
     await up();
-    await assertOneByOne("containerd", MASTERS, first!.ready);
+    await assertOneByOne("containerd", MASTERS, changed);
   });
 });
