@@ -156,10 +156,8 @@ describe("settings of a running cluster", () => {
     reboot.child.kill();
     assert.equal((await fix.ended).code, 0);
     assert.equal((await ha("drift")).code, 0);
-    await runOn(
-      "m2",
-      "pgrep -af 'kube-scheduler .*--profiling=false'; grep -r profiling=true /var/lib/ha-kubernetes/replaced",
-    );
+    assert.match(await runOn("m2", "pgrep -a kube-scheduler"), /--profiling=false/);
+    await runOn("m2", "grep -r profiling=true /var/lib/ha-kubernetes/replaced");
     await runOn("w1", "rm /etc/systemd/system/kubelet.service.d/own.conf");
   });
 });
