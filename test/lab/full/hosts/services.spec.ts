@@ -17,9 +17,11 @@ import { eventually, sleep } from "../../support/timeouts";
 /** Monitoring and the samples. Logs and backups are left out, as two processors can't run them too without slow answers of the samples. */
 const SHAPE: Shape = { ...COMPACT_SHAPE, without: ["logs", "backup"] };
 
+/** Alerts that are right here: the processors are full, two hosts have no room for the requests of three, and the dead one may have had the VIP. */
+const LAB_ALERTS = /^warn alerts firing:( (NodeHighCPU|VIPMoved|WorkersOvercommitted)( \(\d+\))?,?)+$/;
+
 /** Warnings that the lab itself causes: it has no remote store for backups, and with full processors the probes of pods time out. */
-const LAB_WARNINGS =
-  /^warn (backup .*|advisories .*|alerts firing: NodeHighCPU( \(\d+\))?|events again and again:( Unhealthy of [^,]+,?)+)$/;
+const LAB_WARNINGS = /^warn (backup .*|advisories .*|events again and again:( Unhealthy of [^,]+,?)+)$/;
 
 /** A field of the pod that is mysql's primary in a new cluster. */
 const ofPrimary = (field: string) =>
@@ -77,7 +79,9 @@ describe("an exchange of hosts in a cluster with monitoring and samples", () => 
     await eventually(300, async () => {
       const problems = (await health()).findings.filter(({ verdict }) => verdict !== "ok");
       assert.deepEqual(
-        problems.filter(({ check, verdict, seen }) => !LAB_WARNINGS.test(`${verdict} ${check} ${seen}`)),
+        problems
+          .map(({ check, verdict, seen }) => `${verdict} ${check} ${seen}`)
+          .filter((line) => !LAB_ALERTS.test(line) && !LAB_WARNINGS.test(line)),
         [],
       );
     });
