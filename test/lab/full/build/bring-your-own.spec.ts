@@ -8,7 +8,7 @@ import { assertIssued, configureOwnCas } from "../../support/ownCas";
 import { patternsOf, CommandLines, findLeaks } from "../../support/secretLeaks";
 import { assertChecksPassed } from "../../support/checks";
 import { errorTimes } from "../../support/eventLog";
-import { EXTERNAL, withNewHosts } from "../../support/cluster";
+import { EXTERNAL, removeAll, withNewHosts } from "../../support/cluster";
 import { kubectl, readyNodes } from "../../support/kubectl";
 import { editConfig, lab, runOn, progress, saveKubeconfig, state } from "../../support/lab";
 import { eventually } from "../../support/timeouts";
@@ -52,6 +52,7 @@ describe("a cluster with the operator's own jump host, sudo user, ssh agent, CAs
   });
 
   after(() => agent.stop());
+  after(removeAll);
 
   /** Writes this operator's config, in which m1, e1 and w1 are behind the jump host. */
   async function configure(jumpKey: string): Promise<void> {

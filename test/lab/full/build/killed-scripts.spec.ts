@@ -71,6 +71,8 @@ async function killed(): Promise<string[]> {
 
 describe(`scripts that are killed on their hosts at random lines (HA_LAB_SEED=${SEED})`, () => {
   withNewHosts(EXTERNAL);
+  // A later file may use this cluster, and its scripts must not be traced.
+  after(() => Promise.all(hostsOf(EXTERNAL).map(({ name }) => runOn(name, "rm -f /root/.bashrc"))));
 
   let phases: Phase[] = [];
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import * as hosts from "../../../../lab/hosts/hosts";
 import { run } from "../../../../lab/run";
 import { PARTS } from "../../../../lab/labHosts";
-import { COMPACT, withNewHosts } from "../../support/cluster";
+import { COMPACT, removeAll, withNewHosts } from "../../support/cluster";
 import { kubectl } from "../../support/kubectl";
 import { assertUpChangesNothing, lab, saveKubeconfig, up } from "../../support/lab";
 
@@ -38,10 +38,15 @@ describe("two labs of two checkouts", () => {
   });
 
   after(async () => {
-    await run("sysctl", ["-q", `kernel.panic=${panicBefore}`]);
-    if (folder === undefined) return;
-    await second("down");
-    await rm(folder, { recursive: true });
+    try {
+      await removeAll();
+      if (folder === undefined) return;
+      await second("down");
+      await rm(folder, { recursive: true });
+    } finally {
+      // Last, as the removal of the last lab writes this test's value again.
+      await run("sysctl", ["-q", `kernel.panic=${panicBefore}`]);
+    }
   });
 
   it("run at the same time, each with its own cluster", async () => {
