@@ -89,6 +89,8 @@ describe("the site company.yaml, with a company's names and logins", () => {
     const registry = await serveRegistry(lab, { login: ROBOT, address: HARBOR, port: 443, names });
     const busybox = join((await readState(lab))?.tools.bundle ?? "", "images/busybox-1.35.0.tar");
     await registry.push(busybox, "hub-cache/library/mirrored", "1");
+    // A kubelet that has pulled an image no longer takes it from the bundle, under any name.
+    await registry.push(busybox, "hub-cache/library/busybox", "1.35.0");
     await Promise.all(hostsOf(SHAPE).map(({ name }) => addUser(name)));
     await run("ssh-keygen", ["-q", "-s", KEY, "-I", "test", "-n", USER, `${KEY}.pub`]);
     await agent.start();
