@@ -57,6 +57,13 @@ export abstract class HostGroup extends pulumi.ComponentResource {
     name: string,
     args: GroupArgs,
   ): { staged: pulumi.Resource[]; applied: command.Command[]; remotes: RemoteHost[] } {
+    const scriptOf = (host: HostSpec): RoleScript =>
+      typeof args.script === "function" ? args.script(host) : args.script;
+    const inputsOf = (phase: "stage" | "apply", host: HostSpec): PhaseArgs => {
+      const { parameters, ...rest } = args[phase](host);
+      const edit = scriptOf(host).editId();
+      return { ...rest, parameters: { ...parameters, edit }, formerName: args.formerNames?.[phase] };
+    };
     const remoteHost = (host: HostSpec) =>
       new RemoteHost(
         `${name}-${host.name}`,
@@ -64,18 +71,15 @@ export abstract class HostGroup extends pulumi.ComponentResource {
           host,
           privateKey: args.privateKey,
           guard: args.guard,
-          script: typeof args.script === "function" ? args.script(host) : args.script,
+          script: scriptOf(host),
         },
         { parent: this },
       );
-    const { stage: formerStage, apply: formerApply } = args.formerNames ?? {};
     // Only the phase whose deletion would wipe the host. Pulumi forgets the others without a call.
     for (const remote of (args.lost ?? []).map(remoteHost))
-      remote.phase("stage", { formerName: formerStage });
+      remote.phase("stage", { formerName: args.formerNames?.stage });
     const remotes = args.hosts.map(remoteHost);
-    const staged = remotes.map((remote) =>
-      remote.phase("stage", { ...args.stage(remote.host), formerName: formerStage }),
-    );
+    const staged = remotes.map((remote) => remote.phase("stage", inputsOf("stage", remote.host)));
     const applied: command.Command[] = [];
     for (const [index, before] of predecessors(remotes.length, args.rollout).entries()) {
       const remote = remotes[index] as RemoteHost;
@@ -86,7 +90,7 @@ export abstract class HostGroup extends pulumi.ComponentResource {
       const { after = [] } = args;
       const earlier = applied[index - (args.rollout.atOnce ?? Infinity)];
       const all = Promise.all([after, earlier && ended(earlier)]).then(([others]) => [...own, ...others]);
-      applied.push(remote.phase("apply", { ...args.apply(remote.host), formerName: formerApply }, all));
+      applied.push(remote.phase("apply", inputsOf("apply", remote.host), all));
     }
     return { staged, applied, remotes };
   }

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { HostSpec } from "../spec/types";
 import { connectionTo } from "./connection";
 import { joinedHooks } from "./hooks";
-import { noteCommandLine, valueOf } from "./outputs";
+import { noteCommandLine } from "./outputs";
 import { afterPrerequisites } from "./prerequisites";
 import { shellQuote } from "./quote";
 import type { RoleScript } from "./roleScript";
@@ -81,7 +81,6 @@ export class RemoteHost extends pulumi.ComponentResource {
   private readonly connection: ReturnType<typeof connectionTo>;
   private readonly copy: remote.CopyToRemote;
   private readonly repair: pulumi.ResourceHookBinding | undefined;
-  private staged: remote.Command | undefined;
 
   constructor(name: string, args: RemoteHostArgs, opts?: pulumi.ComponentResourceOptions) {
     super("ha-kubernetes:index:RemoteHost", name, {}, opts);
@@ -109,7 +108,7 @@ export class RemoteHost extends pulumi.ComponentResource {
   }
 
   /**
-   * Runs one phase on the host; `up` runs it again only when its parameters, secrets or script changed, and `apply` after each run of `stage`.
+   * Runs one phase on the host; `up` runs it again only when its parameters, secrets or script changed.
    * The deletion of the resource runs another phase: see ON_DELETE.
    *
    * @param after resources that must be ready before
@@ -120,8 +119,6 @@ export class RemoteHost extends pulumi.ComponentResource {
     const dependencies = (others: readonly pulumi.Resource[]) => [this.copy, ...others];
     const guard = GUARDED.includes(phase) ? this.guard : undefined;
     const inputs = this.commandArgs({ ...args, phase, onDelete });
-    if (phase === "apply" && this.staged)
-      inputs.create = pulumi.concat(inputs.create, commentOnStage(this.staged));
     const command = new remote.Command(`${this.hostName}-${phase}`, inputs, {
       parent: this,
       dependsOn:
@@ -138,7 +135,6 @@ export class RemoteHost extends pulumi.ComponentResource {
     });
     noteCommandLine(command, inputs.create);
     guard?.covers(command);
-    if (phase === "stage") this.staged = command;
     return command;
   }
 
@@ -215,14 +211,4 @@ function secretFiles(files: Record<string, pulumi.Input<string>>): pulumi.Output
         .join(""),
     ),
   );
-}
-
-/**
- * A shell comment that differs after each run of phase `stage`. Pulumi keeps the old inputs of an `apply` that fails half-way, so without it
- * nothing would run on that host when the operator takes the edit back. Empty where `stage` has yet to run, so that a preview shows the rest.
- */
-async function commentOnStage({ stdout }: remote.Command): Promise<string> {
-  const said = await valueOf(stdout).catch(() => undefined);
-  const [line] = /^staged at [\d.]+$/m.exec(said ?? "") ?? [];
-  return line === undefined ? "" : ` # ${line}`;
 }

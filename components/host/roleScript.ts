@@ -1,6 +1,7 @@
 import { mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
+import * as random from "@pulumi/random";
 import { renderScript, sha256, type ScriptParts } from "./script";
 
 /** Definition of a function `phase_NAME` in any of bash's forms, as programs bring shell files of their own. */
@@ -24,7 +25,9 @@ export class RoleScript extends pulumi.ComponentResource {
   /** sha256 of the script, in hex. */
   readonly sha256: string;
   private readonly phases: ReadonlySet<string>;
+  private readonly scriptName: string;
   private file?: pulumi.asset.FileAsset;
+  private edit?: random.RandomString;
 
   constructor(name: string, args: RoleScriptArgs, opts?: pulumi.ComponentResourceOptions) {
     super(
@@ -33,6 +36,7 @@ export class RoleScript extends pulumi.ComponentResource {
       { ...args.variables, files: args.files ?? {}, shell: shellByName(args) },
       opts,
     );
+    this.scriptName = name;
     this.role = args.role;
     this.text = renderScript(args);
     this.sha256 = sha256(this.text);
@@ -52,6 +56,16 @@ export class RoleScript extends pulumi.ComponentResource {
   asset(): pulumi.asset.FileAsset {
     this.file ??= this.writeFile();
     return this.file;
+  }
+
+  /**
+   * An id that is new after each change of the script, even after one that takes another back. Pulumi keeps the old inputs of a phase that fails
+   * half-way; with this id among its parameters the phase also runs when the operator returns to those.
+   */
+  editId(): pulumi.Output<string> {
+    const args = { length: 8, special: false, keepers: { script: this.sha256 } };
+    this.edit ??= new random.RandomString(`${this.scriptName}-edit`, args, { parent: this });
+    return this.edit.result;
   }
 
   private writeFile(): pulumi.asset.FileAsset {

@@ -101,3 +101,18 @@ function endpoint({ address, port, user, hostKey }: HostSpec["ssh"]): Props {
   assert.match(hostKey, /^(ssh-ed25519|ecdsa-sha2-nistp\d+) \S+/);
   return { host: address, port, user, hostKey };
 }
+
+describe("an edit that is taken back", () => {
+  it("runs both phases again: they get an id that is replaced whenever their script changes", async () => {
+    const run = await exampleRun("small");
+    const phases = run.of("command:remote:Command").filter(({ name }) => /-(stage|apply)$/.test(name));
+    assert.notEqual(phases.length, 0);
+    for (const { name, inputs } of phases) {
+      const line = text(reveal(inputs["create"] ?? null));
+      // The mocks make the id from its resource's name.
+      const [, id = name] = / edit=id-(\S+)/.exec(line) ?? [];
+      const { script } = run.named(id, "random:index/randomString:RandomString").inputs["keepers"] as Props;
+      assert(line.includes(text(script)), name);
+    }
+  });
+});

@@ -63,8 +63,6 @@ main() {
   keep_script
   ! defined drift_begin || drift_begin
   "phase_$phase"
-  # Makes `apply` run again: see commentOnStage in remoteHost.ts.
-  [ "$phase" != stage ] || echo "staged at $EPOCHREALTIME" >&3
   complete=yes
   # Bash reads a script while it runs, and a later `up` may have put a longer one in its place: it would go on there.
   exit 0

@@ -51,7 +51,7 @@ password_fits() {
   if said=$("$BACKUP_PROGRAM" newest 10 2>&1); then
     for file in "$BACKUP_SETTINGS"/*.env; do cp -p "$file" "$file.accepted"; done
   elif [[ $said == *"wrong password"* ]]; then
-    # The password is no input of `stage`, so Pulumi runs nothing here when the operator takes the edit back.
+    # Pulumi runs nothing here when the operator takes the edit back.
     for file in "$BACKUP_SETTINGS"/*.env; do
       [ ! -e "$file.accepted" ] || put_file "$file" 0600 <"$file.accepted"
     done
