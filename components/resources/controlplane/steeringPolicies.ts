@@ -29,6 +29,17 @@ function unchanged(name: string, empty: "{}" | "[]"): string {
   return `${field("object", name, empty)} == ${field("oldObject", name, empty)}`;
 }
 
+/** True if an object that is being deleted keeps these fields. Pulumi deletes in the foreground, where the garbage collector has to remove a finalizer. */
+function endsDeletion(...names: readonly string[]): string {
+  const of = (object: string, name: string): string => `(has(${object}.${name}) ? ${object}.${name} : {})`;
+  return [
+    'request.operation == "UPDATE"',
+    "has(oldObject.metadata.deletionTimestamp)",
+    "variables.before == variables.after",
+    ...names.map((name) => `${of("object", name)} == ${of("oldObject", name)}`),
+  ].join(" && ");
+}
+
 /** True if each annotation of one version of the object is in the other one too, as far as its `key` meets the condition. */
 function annotationsKept(from: "before" | "after", condition: string): string {
   const [one, other] = [`variables.${from}`, `variables.${from === "before" ? "after" : "before"}`];
@@ -98,14 +109,14 @@ export const STEERING_POLICIES: readonly object[] = [
   ...adminsOnly({
     resources: ["configmaps"],
     namespaces: Object.keys(CONFIG_MAPS),
-    harmless: `!(${NAME} in ${JSON.stringify(CONFIG_MAPS)}[request.namespace])`,
+    harmless: `!(${NAME} in ${JSON.stringify(CONFIG_MAPS)}[request.namespace]) || (${endsDeletion("data", "binaryData")})`,
     what: "this ConfigMap",
   }),
   ...adminsOnly({
     group: "coordination.k8s.io",
     resources: ["leases"],
     namespaces: [OWN_NAMESPACE],
-    harmless: `${BY_JOINER} && ${DELETES} && ${NAME}.startsWith("removed-")`,
+    harmless: `(${BY_JOINER} && ${DELETES} && ${NAME}.startsWith("removed-")) || (${endsDeletion("spec")})`,
     what: "the Leases of this namespace",
   }),
   ...adminsOnly({
