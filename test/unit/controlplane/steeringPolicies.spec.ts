@@ -89,6 +89,22 @@ describe("objects that steer the hosts, with a real API server", () => {
     as("emptier", "delete --raw /api/v1/namespaces/ha-kubernetes/configmaps");
   });
 
+  it("can be deleted in the foreground, as by Pulumi, where the garbage collector removes a finalizer", () => {
+    const end = '--type=merge -p {"metadata":{"finalizers":null}}';
+    as("owner", "-n kube-system create configmap kube-router --from-literal=a=b");
+    as("owner", CREATE, lease("removed-w8"));
+    for (const [object, content] of [
+      ["configmap/kube-router -n kube-system", '{"data":{"a":"c"}}'],
+      ["lease/removed-w8 -n ha-kubernetes", '{"spec":{"holderIdentity":"c"}}'],
+    ]) {
+      refused("operator", `patch ${object} --type=merge -p {"metadata":{"finalizers":["example.com/kept"]}}`);
+      as("owner", `delete ${object} --cascade=foreground --wait=false`);
+      refused("operator", `patch ${object} --type=merge -p ${content}`);
+      as("operator", `patch ${object} ${end}`);
+      assert.equal(as("owner", `get ${object} --ignore-not-found`).trim(), "");
+    }
+  });
+
   it("include the marks of removed nodes on the namespace, by every way to it", () => {
     const patch = `patch namespace ha-kubernetes --type=merge -p {"metadata":{"annotations":{"${MARK}/m3":"true"}}}`;
     refused("operator", patch);
