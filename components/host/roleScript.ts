@@ -65,7 +65,8 @@ export class RoleScript extends pulumi.ComponentResource {
   editId(): pulumi.Output<string> {
     const args = { length: 8, special: false, keepers: { script: this.sha256 } };
     this.edit ??= new random.RandomString(`${this.scriptName}-edit`, args, { parent: this });
-    return this.edit.result;
+    // The mocks of a program's tests need not answer with a result.
+    return this.edit.result.apply((id?: string) => id ?? "");
   }
 
   private writeFile(): pulumi.asset.FileAsset {
