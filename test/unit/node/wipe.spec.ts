@@ -75,6 +75,17 @@ describe("the wipe of a node's pod network", () => {
     assert.equal(host.read("/var/rules"), "-A POSTROUTING -s 10.8.0.0/24 -j MASQUERADE\n");
   });
 
+  it("removes the rules of the operator's own kube-router with its bridge, but no NAT rule of the operator", async function () {
+    need(this, "iptables");
+    const nat = "-A POSTROUTING -s 10.244.0.0/16 ! -d 10.244.0.0/16 -j MASQUERADE";
+    const rules = `
+      iptables -t nat ${nat}
+      iptables -A FORWARD -i kube-bridge -m comment --comment "allow outbound traffic from pods" -j ACCEPT
+      trap 'iptables-save | grep ^-A >/var/rules' EXIT`;
+    await wipe("none", [], rules);
+    assert.equal(host.read("/var/rules"), `${nat}\n`);
+  });
+
   it("removes the rules of kube-proxy for IPv6 too, in both of its modes", async function () {
     need(this, "iptables");
     need(this, "nft");

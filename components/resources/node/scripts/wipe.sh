@@ -116,11 +116,12 @@ wipe_network() {
 # rules_of_pods: prints the texts by which the iptables rules of Kubernetes and its network are known.
 rules_of_pods() {
   local pods
-  printf '%s\n' KUBE- CNI- cali
+  # The last two are kube-router's, which may also be the operator's own network.
+  printf '%s\n' KUBE- CNI- cali " kube-bridge " "allow outbound node port traffic on node interface"
   [ "$(built_with network.cni)" = kube-router ] || return 0
   pods=$(built_with network.podCidr)
-  # Format 1 made the last one without a comment.
-  printf '%s\n' " kube-bridge " "allow outbound node port traffic on node interface" "-A POSTROUTING -s $pods ! -d $pods -j MASQUERADE"
+  # Format 1 made this one without a comment.
+  printf '%s\n' "-A POSTROUTING -s $pods ! -d $pods -j MASQUERADE"
 }
 
 # wipe_pod_routes PROTOCOL: deletes the routes of a routing daemon into the pod network. The operator's own daemon may have the same protocol.
