@@ -1,7 +1,7 @@
 import { mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import * as random from "@pulumi/random";
+import { changingId } from "./changingId";
 import { renderScript, sha256, type ScriptParts } from "./script";
 
 /** Definition of a function `phase_NAME` in any of bash's forms, as programs bring shell files of their own. */
@@ -27,7 +27,7 @@ export class RoleScript extends pulumi.ComponentResource {
   private readonly phases: ReadonlySet<string>;
   private readonly scriptName: string;
   private file?: pulumi.asset.FileAsset;
-  private edit?: random.RandomString;
+  private edit?: pulumi.Output<string>;
 
   constructor(name: string, args: RoleScriptArgs, opts?: pulumi.ComponentResourceOptions) {
     super(
@@ -58,15 +58,11 @@ export class RoleScript extends pulumi.ComponentResource {
     return this.file;
   }
 
-  /**
-   * An id that is new after each change of the script, even after one that takes another back. Pulumi keeps the old inputs of a phase that fails
-   * half-way; with this id among its parameters the phase also runs when the operator returns to those.
-   */
+  /** An id that is new after each change of the script. With it, a phase that has failed half-way also runs when the edit is taken back. */
   editId(): pulumi.Output<string> {
-    const args = { length: 8, special: false, keepers: { script: this.sha256 } };
-    this.edit ??= new random.RandomString(`${this.scriptName}-edit`, args, { parent: this });
+    this.edit ??= changingId(`${this.scriptName}-edit`, { script: this.sha256 }, { parent: this });
     // The mocks of a program's tests need not answer with a result.
-    return this.edit.result.apply((id?: string) => id ?? "");
+    return this.edit.apply((id?: string) => id ?? "");
   }
 
   private writeFile(): pulumi.asset.FileAsset {

@@ -43,11 +43,11 @@ describe("LoadBalancerPair", () => {
     const installs = Object.fromEntries(commands(asked).map((command) => [command.name, line(command)]));
     assert.match(
       installs["lb-lb-1-apply"]!,
-      /address=192\.168\.10\.11 cluster=c1 priority=100 rise=2 peers=192\.168\.10\.12 /,
+      /address=192\.168\.10\.11 cluster=c1 priority=100 rise=2 peers=192\.168\.10\.12 edit=''$/,
     );
     assert.match(
       installs["lb-lb-2-apply"]!,
-      /address=192\.168\.10\.12 cluster=c1 priority=90 rise=4 peers=192\.168\.10\.11 /,
+      /address=192\.168\.10\.12 cluster=c1 priority=90 rise=4 peers=192\.168\.10\.11 edit=''$/,
     );
   });
 
@@ -65,7 +65,7 @@ describe("LoadBalancerPair", () => {
     config.hosts.push(rawHost("loadbalancer", 3));
     const { pair, asked } = await build(parseCluster(config, { builtWith: {} }));
     const install = commands(asked).find(({ name }) => name === "lb-lb-2-apply");
-    assert.match(line(install), / priority=100 rise=2 peers=192\.168\.10\.13 /);
+    assert.match(line(install), / priority=100 rise=2 peers=192\.168\.10\.13 edit=''$/);
     assert.doesNotMatch(JSON.stringify(pair.scrapeTargets), /lb-1/);
     assert.ok(commands(asked).some(({ name }) => name === "lb-lb-1-stage"));
   });

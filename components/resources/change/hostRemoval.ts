@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import * as random from "@pulumi/random";
 import { LIBRARY, RemoteHost, RoleScript, shellFile, type PhaseGuard, type Resources } from "../../host";
+import { changingId } from "../../host/changingId";
 import { DIRECT_SCRIPT } from "../../host/directScript";
 import { hooksOf } from "../../host/hooks";
 import { fingerprint } from "../../objects/fingerprint";
@@ -70,15 +70,9 @@ export class HostRemoval extends pulumi.ComponentResource {
         .join(","),
       lost: namesIn(onceEach(lostHosts)).join(","),
     };
-    // A phase that fails keeps its old inputs in the state. This id is saved before, so the phase also runs when the operator takes the edit back.
-    const edit = new random.RandomString(
-      `${name}-edit`,
-      { length: 8, special: false, keepers: { hosts: fingerprint([nodes, declared]) } },
-      { parent: this },
-    );
     const parameters = {
       ...declared,
-      edit: edit.result,
+      edit: changingId(`${name}-edit`, { hosts: fingerprint([nodes, declared]) }, { parent: this }),
       work: workId(name, args.announced?.hosts === true, this),
     };
     this.lostRemoved = lostHosts.some(isNode) ? [master.phase("remove_lost", { parameters })] : [];

@@ -1,6 +1,6 @@
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import * as random from "@pulumi/random";
+import { changingId } from "../../host/changingId";
 import { hasRun, valueOf } from "../../host/outputs";
 import type { RoleScript } from "../../host/roleScript";
 import { fingerprint } from "../../objects/fingerprint";
@@ -101,15 +101,10 @@ export class RollingChange extends pulumi.ComponentResource {
     );
   }
 
-  /** "ROLE=ID". The id is new for each edit, and saved before the steps run: they must also run when the operator takes a failed edit back. */
+  /** "ROLE=ID", with an id that is new for each edit: the steps must also run when the operator takes a failed edit back. */
   private editOf(name: string, { role, inputs }: StagedGroup): pulumi.Output<string> {
     const keepers = { inputs: pulumi.output([...inputs]).apply(fingerprint) };
-    const id = new random.RandomString(
-      `${name}-${role}`,
-      { length: 8, special: false, keepers },
-      { parent: this },
-    );
-    return pulumi.interpolate`${role}=${id.result}`;
+    return pulumi.interpolate`${role}=${changingId(`${name}-${role}`, keepers, { parent: this })}`;
   }
 
   private run(args: RollingChangeArgs, roles: readonly string[], lock: Lock): Promise<void> {
