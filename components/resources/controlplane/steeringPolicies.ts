@@ -20,23 +20,22 @@ const BY_ADMIN = `authorizer.group("*").resource("*").check(${DELETES} ? "delete
 /** From the object, as the deletion of a collection has no name in its request. */
 const NAME = `(${DELETES} ? oldObject : object).metadata.name`;
 
-/** A field of the metadata before the request, or after it. */
-function field(of: "oldObject" | "object", name: string, empty: "{}" | "[]"): string {
-  return `(${of} != null && has(${of}.metadata.${name}) ? ${of}.metadata.${name} : ${empty})`;
+/** A field of the object before the request, or after it. */
+function field(of: "oldObject" | "object", path: string, empty: "{}" | "[]"): string {
+  return `(${of} != null && has(${of}.${path}) ? ${of}.${path} : ${empty})`;
 }
 
-function unchanged(name: string, empty: "{}" | "[]"): string {
-  return `${field("object", name, empty)} == ${field("oldObject", name, empty)}`;
+function unchanged(path: string, empty: "{}" | "[]"): string {
+  return `${field("object", path, empty)} == ${field("oldObject", path, empty)}`;
 }
 
 /** True if an object that is being deleted keeps these fields. Pulumi deletes in the foreground, where the garbage collector has to remove a finalizer. */
-function endsDeletion(...names: readonly string[]): string {
-  const of = (object: string, name: string): string => `(has(${object}.${name}) ? ${object}.${name} : {})`;
+function endsDeletion(...paths: readonly string[]): string {
   return [
     'request.operation == "UPDATE"',
     "has(oldObject.metadata.deletionTimestamp)",
     "variables.before == variables.after",
-    ...names.map((name) => `${of("object", name)} == ${of("oldObject", name)}`),
+    ...paths.map((path) => unchanged(path, "{}")),
   ].join(" && ");
 }
 
@@ -79,8 +78,8 @@ function adminsOnly({ group = "", resources, namespaces, harmless, what }: Guard
       }),
     },
     variables: [
-      { name: "before", expression: field("oldObject", "annotations", "{}") },
-      { name: "after", expression: field("object", "annotations", "{}") },
+      { name: "before", expression: field("oldObject", "metadata.annotations", "{}") },
+      { name: "after", expression: field("object", "metadata.annotations", "{}") },
     ],
     validations: [
       {
@@ -126,12 +125,12 @@ export const STEERING_POLICIES: readonly object[] = [
     harmless: [
       `!(${DELETES})`,
       // The garbage collector would delete the namespace with an owner.
-      unchanged("ownerReferences", "[]"),
+      unchanged("metadata.ownerReferences", "[]"),
       `(${BY_JOINER} ? ${[
         annotationsKept("after", "true"),
         annotationsKept("before", `!key.startsWith("${REMOVED_ANNOTATION}")`),
-        unchanged("labels", "{}"),
-        unchanged("finalizers", "[]"),
+        unchanged("metadata.labels", "{}"),
+        unchanged("metadata.finalizers", "[]"),
       ].join(" && ")} : ${annotationsUnchanged(REMOVED_ANNOTATION)})`,
     ].join(" && "),
     what: `this namespace and its annotations ${REMOVED_ANNOTATION}*`,
