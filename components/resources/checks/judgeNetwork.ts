@@ -4,7 +4,8 @@ import type { Finding } from "./findings";
 import { fail, listed, ok, warn } from "./verdicts";
 
 const NETWORK_LOGS = "look at the logs of calico-node or kube-router";
-const EVENTS = "kubectl get events -A --sort-by=.lastTimestamp";
+/** The command that shows why a pod does not run. */
+export const EVENTS = "kubectl get events -A --sort-by=.lastTimestamp";
 
 /** A connection that the check pod on a node has to make. */
 export interface Dial {
@@ -35,7 +36,7 @@ export const isCut = ({ check, seen }: Finding): boolean =>
   check === "pod-network" && seen.includes("can't reach");
 
 /** A pod's phase, or why it waits. */
-function stateOf({ status = {} }: Pick<PodObject, "status"> = {}): string {
+export function stateOf({ status = {} }: Pick<PodObject, "status"> = {}): string {
   const waiting = status.containerStatuses?.[0]?.state?.waiting;
   return waiting ? `${waiting.reason} ${waiting.message ?? ""}`.trim() : (status.phase ?? "Pending");
 }
@@ -49,15 +50,6 @@ export function judgeProbePods(all: readonly PodObject[], count: number): Findin
   if (waiting.length === 0 && pods.length >= count) return [];
   const seen = `pods don't run: ${listed(waiting) || "the check pods are not there"}`;
   return [fail("pod-network", seen, `${EVENTS}; on that node: journalctl -u kubelet -n 50`)];
-}
-
-/** Whether the pod with a volume runs. */
-export function judgeVolume({ storageClass: name }: Expected, pods: readonly PodObject[]): Finding[] {
-  if (!name) return [];
-  const state = stateOf(pods.find(({ metadata }) => metadata.name === "volume"));
-  if (state === "Running") return [ok("volume", `a claim of class ${name} was bound and mounted`)];
-  const seen = `a pod with a claim of class ${name} does not run: ${state}`;
-  return [fail("volume", seen, `kubectl get storageclass ${name}; ${EVENTS}`)];
 }
 
 /** Whether the pods reach each other, a Service and the DNS, a policy holds, and the API server reaches the kubelets. */

@@ -10,9 +10,10 @@ import type { ApiObject, PodObject } from "../../observe/objects";
 import { dontRetainVolumeOf } from "../../steps/testVolumes";
 import type { Expected } from "./expected";
 import type { Finding } from "./findings";
-import { isAnswered, judgeNetwork, judgeProbePods, judgeVolume, type Dial } from "./judgeNetwork";
+import { isAnswered, judgeNetwork, judgeProbePods, type Dial } from "./judgeNetwork";
 import { MANAGED_BY, OWNER, probeObjects } from "./probeObjects";
 import { fail, isFailure } from "./verdicts";
+import { checkVolume } from "./volumeCheck";
 
 /** Nodes that take part. All pairs connect in both directions: ten nodes make 90 connections. */
 const NODES = 10;
@@ -78,7 +79,9 @@ export class ProbePods {
     const waiting = judgeProbePods(pods, this.nodes.length + 2);
     if (waiting.length === 0 && (this.findings.length === 0 || this.findings.some(isFailure)))
       this.findings = await this.connect(pods, elapsed >= expected.deadline - 10);
-    return [...judgeVolume(expected, pods), ...(waiting.length > 0 ? waiting : this.findings)];
+    const { storageClass } = expected;
+    const volume = storageClass ? [await checkVolume(from.kube, this.path, storageClass, pods)] : [];
+    return [...volume, ...(waiting.length > 0 ? waiting : this.findings)];
   }
 
   private async create(): Promise<void> {

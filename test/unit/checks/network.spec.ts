@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { verdictLine } from "../../../components/resources/checks/runChecks";
-import { ago, FakeCluster, itFinds, node, notOk, object } from "./fakeCluster";
+import { LOCAL_PATH_NAMESPACE } from "../../../components/spec/wellKnown";
+import { ago, FakeCluster, itFinds, node, notOk, object, pod } from "./fakeCluster";
 
 describe("the checks of the pod network", () => {
   const refused = (dial: string) => (cluster: FakeCluster) => (cluster.refused = [[dial]]);
@@ -64,6 +65,25 @@ describe("the checks of the pod network", () => {
       (c) => c.add("nodes", node("w1", "Unknown")),
     ],
     ["mount a volume", "ok volume: a claim of class ceph", () => undefined, { class: "ceph" }],
+    [
+      "give the provisioner's own words for a claim that is not bound",
+      /^fail volume: .*Pending.*no such pool/,
+      (c) => {
+        c.probes["volume"] = "Pending";
+        const items = [{ type: "Warning", reason: "ProvisioningFailed", message: "no such pool" }];
+        c.answers["/events"] = { status: 200, body: JSON.stringify({ items, metadata: {} }) };
+      },
+      { class: "ceph" },
+    ],
+    [
+      "say why the helper pod of local volumes does not run",
+      /^fail volume: .*helper-pod-create-pvc-1.*ImagePullBackOff no busybox/,
+      (c) => {
+        c.probes["volume"] = "Pending";
+        c.add("pods", pod(`${LOCAL_PATH_NAMESPACE}/helper-pod-create-pvc-1`, "ImagePullBackOff: no busybox"));
+      },
+      { class: "local-path" },
+    ],
   ]);
 
   it("blame only the volume if its pod does not run, and connect only once meanwhile", async () => {
