@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { mock } from "node:test";
 import * as pulumi from "@pulumi/pulumi";
 import { StackConfig } from "../../components/stack/stackConfig";
 import { CANARY, record, type Run, type Wire } from "./support/engine";
 import { build, example, exampleRun } from "./support/stacks";
+import { warningsOf } from "./support/warnings";
 import { inClear, reveal, secretIn, text } from "./support/wire";
 
 /** The canary as plain text and in base64, which differs by its position modulo three. */
@@ -117,17 +117,13 @@ describe("secrets of a role", () => {
 
 describe("a secret inside the cluster's config", () => {
   /** What the program prints when it reads a config with these encrypted keys. */
-  async function warnings(secretKeys: string[]): Promise<string> {
-    // Without an engine Pulumi prints its warnings.
-    const warn = mock.method(console, "warn", () => undefined);
-    await record(() => {
-      pulumi.runtime.setAllConfig({ "ha-kubernetes:cluster": "{}" }, secretKeys);
-      new StackConfig().cluster();
-    }).finally(() => {
-      warn.mock.restore();
-      pulumi.runtime.setAllConfig({});
-    });
-    return warn.mock.calls.map((call) => String(call.arguments[0])).join("\n");
+  function warnings(secretKeys: string[]): Promise<string> {
+    return warningsOf(() =>
+      record(() => {
+        pulumi.runtime.setAllConfig({ "ha-kubernetes:cluster": "{}" }, secretKeys);
+        new StackConfig().cluster();
+      }).finally(() => pulumi.runtime.setAllConfig({})),
+    );
   }
 
   it("gets a warning, as the state has it in clear", async () => {

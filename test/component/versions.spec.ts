@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { mock } from "node:test";
 import { parse } from "yaml";
 import { artifactManifest, parseCluster } from "../../components/spec";
 import { KEYED_ADD_ONS } from "../../components/spec/addOnVersions";
@@ -9,6 +8,7 @@ import { runProgram } from "../releases/support/state";
 import type { Wire } from "./support/engine";
 import type { Container } from "./support/services";
 import { build, exampleRun, written, type Written } from "./support/stacks";
+import { warningsOf } from "./support/warnings";
 import { reveal, text } from "./support/wire";
 
 const oldRouter = (): Written =>
@@ -61,11 +61,8 @@ describe("versions in a cluster", () => {
   });
 
   it("are warned of by the preview", async () => {
-    // Without an engine Pulumi prints its warnings.
-    const warn = mock.method(console, "warn", () => undefined);
     const config = { "ha-kubernetes:cluster": { ...oldRouter(), ssh: { user: "root" } } };
-    await runProgram(ROOT, config).finally(() => warn.mock.restore());
-    const said = warn.mock.calls.map((call) => String(call.arguments[0])).join("\n");
+    const said = await warningsOf(() => runProgram(ROOT, config));
     assert.match(said, /versions.kubeRouter \(2.1.0\).*GHSA-v5mh-h5hx-7v92/);
   });
 });
