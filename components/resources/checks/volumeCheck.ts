@@ -1,6 +1,6 @@
 import { timeOf, type Event } from "../../observe/inspectedObjects";
 import type { Kube } from "../../observe/kube";
-import type { PodObject } from "../../observe/objects";
+import type { ApiObject, PodObject } from "../../observe/objects";
 import { LOCAL_PATH_NAMESPACE } from "../../spec/wellKnown";
 import type { Finding } from "./findings";
 import { EVENTS, stateOf } from "./judgeNetwork";
@@ -20,16 +20,17 @@ export async function checkVolume(
   return fail("volume", seen, `kubectl get storageclass ${storageClass}; ${EVENTS}`);
 }
 
-/** The last warning about the claim, and the state of the helper pod that makes a local volume: its provisioner reports only a timeout. */
+/** The last warning about the pod or its claim, and the state of the helper pod that makes a local volume: its provisioner reports only a timeout. */
 async function whyNoVolume(kube: Kube, path: string): Promise<string[]> {
-  const [warnings, pods] = await Promise.all([
+  const [warnings, claim] = await Promise.all([
     kube.list<Event>(`${path}/events`, { fieldSelector: "type=Warning,involvedObject.name=volume" }),
-    kube.list<PodObject>(`/api/v1/namespaces/${LOCAL_PATH_NAMESPACE}/pods`),
+    kube.get<ApiObject>(`${path}/persistentvolumeclaims/volume`),
   ]);
   const last = warnings.sort((a, b) => timeOf(a) - timeOf(b)).at(-1);
-  const helper = pods.find(({ metadata }) => metadata.name.startsWith("helper-pod-create"));
+  const name = `helper-pod-create-pvc-${claim?.metadata.uid}`;
+  const helper = await kube.get<PodObject>(`/api/v1/namespaces/${LOCAL_PATH_NAMESPACE}/pods/${name}`);
   return [
     ...(last?.message ? [last.message] : []),
-    ...(helper ? [`${LOCAL_PATH_NAMESPACE}/${helper.metadata.name}: ${stateOf(helper)}`] : []),
+    ...(helper ? [`${LOCAL_PATH_NAMESPACE}/${name}: ${stateOf(helper)}`] : []),
   ];
 }

@@ -77,10 +77,14 @@ describe("the checks of the pod network", () => {
     ],
     [
       "say why the helper pod of local volumes does not run",
-      /^fail volume: .*helper-pod-create-pvc-1.*ImagePullBackOff no busybox/,
+      /^fail volume: .*: Pending; [^;]*helper-pod-create-pvc-own: ImagePullBackOff no busybox ->/,
       (c) => {
         c.probes["volume"] = "Pending";
-        c.add("pods", pod(`${LOCAL_PATH_NAMESPACE}/helper-pod-create-pvc-1`, "ImagePullBackOff: no busybox"));
+        const claim = object("volume", { metadata: { uid: "own" } });
+        c.answers["persistentvolumeclaims/volume"] = { status: 200, body: JSON.stringify(claim) };
+        const helper = (uid: string, state: string) =>
+          pod(`${LOCAL_PATH_NAMESPACE}/helper-pod-create-pvc-${uid}`, state);
+        c.add("pods", helper("other", "Running"), helper("own", "ImagePullBackOff: no busybox"));
       },
       { class: "local-path" },
     ],
