@@ -42,6 +42,19 @@ export function timeOf({ lastTimestamp, eventTime, metadata }: Event): number {
   return Date.parse(lastTimestamp ?? eventTime ?? metadata.creationTimestamp ?? "");
 }
 
+/** The message of the last warning. A back-off only follows from an earlier one. */
+export function lastWarning(events: readonly Event[]): string | undefined {
+  return events
+    .filter(({ type, reason }) => type === "Warning" && reason !== "BackOff")
+    .sort((a, b) => timeOf(a) - timeOf(b))
+    .at(-1)?.message;
+}
+
+/** What Kubernetes says, each text in one line of at most 300 characters, without those that are absent. */
+export function briefly(...texts: (string | undefined)[]): string[] {
+  return texts.flatMap((text) => (text ? text.replace(/\s+/g, " ").slice(0, 300) : []));
+}
+
 /** Seconds since an object was created. */
 export function ageOf({ metadata }: ApiObject, now: number): number {
   return (now - Date.parse(metadata.creationTimestamp ?? "")) / 1000;

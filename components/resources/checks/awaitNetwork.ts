@@ -1,7 +1,15 @@
 /** Waits for the pod network before the services are installed, whose own waits would end with an error about themselves. */
 import { AdvisedError } from "../../host/advisedError";
 import { REAL_TIME } from "../../host/retry";
-import { ageOf, containersOf, readinessOf, timeOf, type Event } from "../../observe/inspectedObjects";
+import {
+  ageOf,
+  briefly,
+  containersOf,
+  lastWarning,
+  readinessOf,
+  timeOf,
+  type Event,
+} from "../../observe/inspectedObjects";
 import { attempt, relayed } from "../../observe/inspector";
 import type { Kube } from "../../observe/kube";
 import { conditionOf, type NodeObject, type PodObject } from "../../observe/objects";
@@ -133,15 +141,12 @@ function suspectOf(pod: PodObject, all: readonly Event[]) {
   const events = all.filter(({ involvedObject }) => involvedObject.uid === pod.metadata.uid);
   const container = containersOf(pod).find(({ ready }) => !ready);
   const { reason = "", message } = container?.state?.waiting ?? container?.state?.terminated ?? {};
-  const warning = events.findLast((event) => event.type === "Warning" && event.reason !== "BackOff")?.message;
   const pull = events.findLast((event) => ["Pulling", "Pulled", "Failed"].includes(event.reason ?? ""));
   return {
     pod,
     container: container?.name,
     pulls: ["ContainerCreating", "PodInitializing"].includes(reason) && pull?.reason === "Pulling",
-    words: [reason, message, warning]
-      .flatMap((text) => (text ? text.replace(/\s+/g, " ").slice(0, 300) : []))
-      .join(": "),
+    words: briefly(reason, message, lastWarning(events)).join(": "),
   };
 }
 

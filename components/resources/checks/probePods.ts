@@ -80,7 +80,8 @@ export class ProbePods {
     if (waiting.length === 0 && (this.findings.length === 0 || this.findings.some(isFailure)))
       this.findings = await this.connect(pods, elapsed >= expected.deadline - 10);
     const { storageClass } = expected;
-    const volume = storageClass ? [await checkVolume(from.kube, this.path, storageClass, pods)] : [];
+    const isLate = elapsed >= Math.min(expected.pull, expected.deadline / 2);
+    const volume = storageClass ? [await checkVolume(from.kube, this.path, storageClass, pods, isLate)] : [];
     return [...volume, ...(waiting.length > 0 ? waiting : this.findings)];
   }
 

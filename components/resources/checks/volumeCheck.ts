@@ -1,4 +1,4 @@
-import { timeOf, type Event } from "../../observe/inspectedObjects";
+import { briefly, lastWarning, type Event } from "../../observe/inspectedObjects";
 import type { Kube } from "../../observe/kube";
 import type { ApiObject, PodObject } from "../../observe/objects";
 import { LOCAL_PATH_NAMESPACE } from "../../spec/wellKnown";
@@ -6,16 +6,22 @@ import type { Finding } from "./findings";
 import { EVENTS, stateOf } from "./judgeNetwork";
 import { fail, ok } from "./verdicts";
 
-/** Whether the check pod with a volume runs. @param path of the namespace with the check pods */
+/**
+ * Whether the check pod with a volume runs.
+ *
+ * @param path of the namespace with the check pods
+ * @param isLate whether it has taken so long that the cause is worth three more requests
+ */
 export async function checkVolume(
   kube: Kube,
   path: string,
   storageClass: string,
   pods: readonly PodObject[],
+  isLate: boolean,
 ): Promise<Finding> {
   const state = stateOf(pods.find(({ metadata }) => metadata.name === "volume"));
   if (state === "Running") return ok("volume", `a claim of class ${storageClass} was bound and mounted`);
-  const causes = await whyNoVolume(kube, path).catch(() => []);
+  const causes = isLate ? await whyNoVolume(kube, path).catch(() => []) : [];
   const seen = `a pod with a claim of class ${storageClass} does not run: ${[state, ...causes].join("; ")}`;
   return fail("volume", seen, `kubectl get storageclass ${storageClass}; ${EVENTS}`);
 }
@@ -26,11 +32,7 @@ async function whyNoVolume(kube: Kube, path: string): Promise<string[]> {
     kube.list<Event>(`${path}/events`, { fieldSelector: "type=Warning,involvedObject.name=volume" }),
     kube.get<ApiObject>(`${path}/persistentvolumeclaims/volume`),
   ]);
-  const last = warnings.sort((a, b) => timeOf(a) - timeOf(b)).at(-1);
   const name = `helper-pod-create-pvc-${claim?.metadata.uid}`;
   const helper = await kube.get<PodObject>(`/api/v1/namespaces/${LOCAL_PATH_NAMESPACE}/pods/${name}`);
-  return [
-    ...(last?.message ? [last.message] : []),
-    ...(helper ? [`${LOCAL_PATH_NAMESPACE}/${name}: ${stateOf(helper)}`] : []),
-  ];
+  return briefly(lastWarning(warnings), helper && `${LOCAL_PATH_NAMESPACE}/${name}: ${stateOf(helper)}`);
 }

@@ -97,6 +97,27 @@ describe("the checks of the pod network", () => {
     assert.equal(cluster.dialled.length, 1);
   });
 
+  it("shorten a long warning about the volume", async () => {
+    const cluster = new FakeCluster();
+    cluster.probes["volume"] = "Pending";
+    const items = [{ type: "Warning", message: `no such\npool ${"x".repeat(2000)}` }];
+    cluster.answers["/events"] = { status: 200, body: JSON.stringify({ items, metadata: {} }) };
+    const volume = (await cluster.findings({ class: "ceph" })).find(({ check }) => check === "volume");
+    assert.match(volume?.seen ?? "", /no such pool x{100,300}$/);
+  });
+
+  it("ask for the cause only if the volume is late", async () => {
+    const cluster = new FakeCluster();
+    cluster.probes["volume"] = "Pending";
+    await cluster.findings({ class: "ceph", deadline: "60", pull: "45" });
+    const count = (pattern: RegExp) => cluster.requests.filter((request) => pattern.test(request)).length;
+    const [tries, causes] = [
+      count(/^GET \S+check\S+\/pods(\?|$| )/),
+      count(/^GET \S+persistentvolumeclaims\/volume/),
+    ];
+    assert(causes > 0 && causes < 0.6 * tries, `${causes} of ${tries} tries`);
+  });
+
   it("let the volume be deleted with its claim, if its class retains volumes", async () => {
     for (const retains of ["yes", "no"]) {
       const cluster = new FakeCluster();
