@@ -5,6 +5,7 @@ import { EXTERNAL, withNewHosts } from "../support/cluster";
 import { kubectl } from "../support/kubectl";
 import { assertUpChangesNothing, failingUp, lab, runOn, saveKubeconfig, up } from "../support/lab";
 import { eventually } from "../support/timeouts";
+import { assertProxyRequestsCpu } from "../support/upgrade";
 
 /** Runs `npm run lab -- ...`, as a user does. */
 const npmRunLab = (...words: string[]) =>
@@ -40,6 +41,8 @@ describe("a cluster with external etcd", () => {
       ),
     );
   });
+
+  it("leaves kube-proxy a share of the CPUs", assertProxyRequestsCpu);
 
   it("is reached by the lab's kubectl and ssh, which pass on exit codes and print nothing else on standard output", async () => {
     assert.equal(

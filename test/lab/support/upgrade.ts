@@ -48,6 +48,15 @@ export function assertVersion(version: string): Promise<void> {
   );
 }
 
+/** Fails unless each pod of kube-proxy requests CPU time, which kubeadm's DaemonSet does not. */
+export function assertProxyRequestsCpu(): Promise<void> {
+  const classes = "jsonpath={.items[*].status.qosClass}";
+  return eventually(30, async () => {
+    const seen = await kubectl("-n", "kube-system", "get", "pods", "-l", "k8s-app=kube-proxy", "-o", classes);
+    assert.match(seen, /^(Burstable ?)+$/);
+  });
+}
+
 /** Names of the nodes that are cordoned, separated by spaces. */
 export function cordoned(): Promise<string> {
   return kubectl("get", "nodes", "-o", "jsonpath={.items[?(@.spec.unschedulable)].metadata.name}");

@@ -78,6 +78,7 @@ master_init() {
   # Deletes the token that kubeadm always creates: each worker creates its own when it joins.
   own_kubectl -n kube-system delete secrets --field-selector type=bootstrap.kubernetes.io/token
   cluster_objects
+  [ "$PROXY_MODE" = none ] || amend_proxy
   note_proxy_mode "$PROXY_MODE"
   # super-admin.conf has a certificate of the group system:masters, which can't be revoked.
   rm -f /etc/kubernetes/super-admin.conf

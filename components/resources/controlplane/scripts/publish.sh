@@ -46,7 +46,7 @@ upgrade_add_ons() {
   done
   await_jobs "${jobs[@]}"
   # Its rules stay while it restarts.
-  [[ $present != *kube-proxy* ]] || proxy_kubectl patch daemonset kube-proxy -p "$PROXY_BATCHES"
+  [[ $present != *kube-proxy* ]] || amend_proxy
 }
 
 # upgrade_phase PHASE CONFIG: runs a phase of `kubeadm upgrade apply`.

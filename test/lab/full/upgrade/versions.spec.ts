@@ -6,7 +6,13 @@ import { COMPACT_WITH_WORKER, MASTERS, withCluster } from "../../support/cluster
 import { kubectl } from "../../support/kubectl";
 import { lab, up } from "../../support/lab";
 import { preview } from "../../support/preview";
-import { assertVersion, configureVersion, cordoned, stagesOf } from "../../support/upgrade";
+import {
+  assertProxyRequestsCpu,
+  assertVersion,
+  configureVersion,
+  cordoned,
+  stagesOf,
+} from "../../support/upgrade";
 
 // The only cluster with the oldest minor version. versions-stopped.spec.ts goes on with it.
 describe("a compact cluster with a worker, from Kubernetes 1.35.8 to 1.36.4", () => {
@@ -22,6 +28,7 @@ describe("a compact cluster with a worker, from Kubernetes 1.35.8 to 1.36.4", ()
     await closeSample(lab);
     assert.deepEqual(experience.service.failures, []);
     await assertVersion("1.36.4");
+    await assertProxyRequestsCpu();
     const turns = (await stagesOf("up")).flatMap((stage) => /^(\w+): /.exec(stage)?.[1] ?? []);
     assert.deepEqual(turns.toSorted(), [...MASTERS, "w1"]);
     assert.equal(await cordoned(), "w1");
