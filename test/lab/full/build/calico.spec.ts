@@ -25,7 +25,7 @@ import {
 } from "../../support/lab";
 import { targetsUp } from "../../support/prometheus";
 import { eventually } from "../../support/timeouts";
-import { assertVersion, configureVersion } from "../../support/upgrade";
+import { assertProxyRequestsCpu, assertVersion, configureVersion } from "../../support/upgrade";
 
 const { LAB_IMAGES: images = "", LAB_CHARTS: charts = "" } = process.env;
 const SHAPE = {
@@ -55,9 +55,8 @@ describe("a cluster with Calico", () => {
   withNewHosts(SHAPE);
 
   it("is built with all add-ons by one `up`, and Calico's API server serves", async () => {
-    await editConfig((cluster) =>
-      Object.assign(cluster["samples"] as object, { distributedApp: true, nginxHa: true }),
-    );
+    // With all add-ons, a fourth node is too much for a machine with 2 CPUs. The second cluster has the worker.
+    await deleteLines("w1");
     assertChecksPassed(await up());
     await saveKubeconfig();
     await waitFor(0, "--for=condition=Available", "apiservice/v3.projectcalico.org");
@@ -65,7 +64,7 @@ describe("a cluster with Calico", () => {
 
   it("has no scrape target down, and nothing broken", async () => {
     await eventually(120, async () =>
-      assert.equal((await targetsUp()).filter(({ metric }) => metric["job"] === "calico").length, 4),
+      assert.equal((await targetsUp()).filter(({ metric }) => metric["job"] === "calico").length, 3),
     );
     await assertNothingBroken();
   });
@@ -155,5 +154,6 @@ describe("a cluster with Calico", () => {
     await alwaysTunnel();
     await withClients(async () => assertChecksPassed(await up()));
     await assertVersion("1.37.2");
+    await assertProxyRequestsCpu();
   });
 });
