@@ -50,7 +50,7 @@ switch_proxy() {
 # amend_proxy: adds what the DaemonSet lacks as kubeadm writes it. Without a CPU request, kube-proxy hardly runs on a busy node, whose rules then
 # send connections to pods that have ended. Its pods restart for that, so this only follows kubeadm's own writes.
 amend_proxy() {
-  proxy_kubectl patch daemonset kube-proxy -p "$(jq -c '.spec.template.spec.containers = [{name: "kube-proxy", resources: {requests: {cpu: "100m"}}}]' <<<"$PROXY_BATCHES")"
+  proxy_kubectl patch daemonset kube-proxy -p "$(jq -c '.spec.template.spec.containers = [{name: "kube-proxy", resources: {requests: {cpu: "50m"}}}]' <<<"$PROXY_BATCHES")"
 }
 
 proxy_kubectl() {
