@@ -45,6 +45,26 @@ export function requireSeparateHosts(matchLabels: Record<string, string>): {
   return { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [hostOf(matchLabels)] } };
 }
 
+/**
+ * Constraints that keep two replicas on different nodes from the start of a cluster. A mere preference puts both on the first node that is Ready.
+ *
+ * @see https://kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-constraints/
+ */
+export function spreadOverNodes(matchLabels: Record<string, string>): object[] {
+  return [
+    {
+      maxSkew: 1,
+      // While the first node is the only one, it would get both pods without any skew.
+      minDomains: 2,
+      topologyKey: "kubernetes.io/hostname",
+      whenUnsatisfiable: "DoNotSchedule",
+      labelSelector: { matchLabels },
+      // Counts only pods of the same version. Otherwise a rollout on two nodes would never end.
+      matchLabelKeys: ["pod-template-hash"],
+    },
+  ];
+}
+
 /** Affinity that puts a pod on the host of a pod with these labels. */
 export function requireHostOf(matchLabels: Record<string, string>): types.input.core.v1.Affinity {
   return { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [hostOf(matchLabels)] } };

@@ -1,3 +1,4 @@
+import { spreadOverNodes } from "../../objects/pods";
 import type { ClusterSpec, ProfileName } from "../../spec/types";
 import { maxUnavailableNodes } from "./maxUnavailable";
 import { podMtu } from "./mtu";
@@ -58,7 +59,13 @@ export function calicoValues({ network, profile, endpoint }: Spec) {
       flexVolumePath: "None",
       kubeletVolumePluginPath: "None",
     },
-    apiServer: { enabled: true },
+    apiServer: {
+      enabled: true,
+      // The operator only prefers separate nodes. Without any of these servers, no namespace can be deleted.
+      apiServerDeployment: {
+        spec: { template: { spec: { topologySpreadConstraints: spreadOverNodes({ apiserver: "true" }) } } },
+      },
+    },
     // Flow logs and their web pages are off, to save their pods: Prometheus monitors the network already.
     goldmane: { enabled: false },
     whisker: { enabled: false },

@@ -1,4 +1,4 @@
-import { PRE_STOP_SECONDS } from "../../objects/pods";
+import { PRE_STOP_SECONDS, spreadOverNodes } from "../../objects/pods";
 import { JOINER } from "../pki/pki";
 import { joinerGroup } from "../../spec/rotation";
 import { toYaml } from "../../spec/yaml";
@@ -216,11 +216,8 @@ const LAMEDUCK_SECONDS = 5;
 /**
  * Changes of kubeadm's Deployment of CoreDNS.
  *
- * - Its two pods never share a node. kubeadm only prefers that, and schedules both on the first node that is Ready: the loss of that node would
- *   stop the cluster's DNS for two minutes.
+ * - Its two pods never share a node. kubeadm only prefers that, and the loss of their node would stop the cluster's DNS for two minutes.
  * - A pod that ends answers as long as those of the add-ons do: nodes that learn late of its end would lose lookups.
- *
- * @see https://kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-constraints/
  */
 export const COREDNS_PATCH = toYaml({
   spec: {
@@ -232,18 +229,7 @@ export const COREDNS_PATCH = toYaml({
             lifecycle: { preStop: { sleep: { seconds: PRE_STOP_SECONDS - LAMEDUCK_SECONDS } } },
           },
         ],
-        topologySpreadConstraints: [
-          {
-            maxSkew: 1,
-            // While the first node is the only one, it would get both pods without any skew.
-            minDomains: 2,
-            topologyKey: "kubernetes.io/hostname",
-            whenUnsatisfiable: "DoNotSchedule",
-            labelSelector: { matchLabels: { "k8s-app": "kube-dns" } },
-            // Counts only pods of the same version. Otherwise a rollout on two nodes would never end.
-            matchLabelKeys: ["pod-template-hash"],
-          },
-        ],
+        topologySpreadConstraints: spreadOverNodes({ "k8s-app": "kube-dns" }),
       },
     },
   },

@@ -44,6 +44,14 @@ const alwaysTunnel = () =>
 /** The nodes that own a block of addresses. */
 const blockOwners = () => kubectl("get", "ipamblocks", "-o", "jsonpath={.items[*].spec.affinity}");
 
+/** Fails unless Calico's two API servers run on different nodes. */
+const assertServersApart = () =>
+  eventually(60, async () => {
+    const nodes = "jsonpath={.items[*].spec.nodeName}";
+    const seen = await kubectl("get", "pods", "-A", "-l", "k8s-app=calico-apiserver", "-o", nodes);
+    assert.match(seen, /^(\w+) (?!\1$)\w+$/);
+  });
+
 describe("a cluster with Calico", () => {
   before(function () {
     if (!images || !charts)
@@ -60,6 +68,7 @@ describe("a cluster with Calico", () => {
     assertChecksPassed(await up());
     await saveKubeconfig();
     await waitFor(0, "--for=condition=Available", "apiservice/v3.projectcalico.org");
+    await assertServersApart();
   });
 
   it("has no scrape target down, and nothing broken", async () => {
@@ -79,6 +88,7 @@ describe("a cluster with Calico", () => {
     await alwaysTunnel();
     assertChecksPassed(await up());
     await saveKubeconfig();
+    await assertServersApart();
     await openSample(lab);
   });
 
