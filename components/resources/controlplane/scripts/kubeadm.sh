@@ -77,8 +77,9 @@ master_init() {
     kubeadm_run init --config /etc/kubernetes/ha/init.yaml --skip-token-print
   # Deletes the token that kubeadm always creates: each worker creates its own when it joins.
   own_kubectl -n kube-system delete secrets --field-selector type=bootstrap.kubernetes.io/token
-  cluster_objects
+  # Before the objects that mark the cluster as complete, so that a killed run does not leave it out.
   [ "$PROXY_MODE" = none ] || amend_proxy
+  cluster_objects
   note_proxy_mode "$PROXY_MODE"
   # super-admin.conf has a certificate of the group system:masters, which can't be revoked.
   rm -f /etc/kubernetes/super-admin.conf
