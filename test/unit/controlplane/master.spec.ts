@@ -34,16 +34,10 @@ describe("the first master, before it begins a cluster", () => {
     );
   };
 
-  it("lets its node register during `kubeadm init`, although restored data names it as removed", async () => {
-    host.fake("kubectl");
-    // kubeadm waits for the node, which the API refuses while the Lease exists.
-    host.fake(
-      "kubeadm",
-      "timeout 5 sh -c 'until grep -qs \"delete lease removed-h1\" /var/kubectl.calls; do sleep 0.1; done'",
-    );
-    const { status, stderr } = await host.run({
-      phase:
-        "cluster_objects() { :; }; note_proxy_mode() { :; }; PROXY_MODE=iptables; rm() { :; }; master_init",
+  /** Begins a cluster. /var/before has the calls of kubectl from before it counts as complete. */
+  const init = (proxyMode: string) =>
+    host.run({
+      phase: `cluster_objects() { cp /var/kubectl.calls /var/before; }; PROXY_MODE=${proxyMode}; rm() { :; }; master_init`,
       shell: [
         "resources/node/scripts/node.sh",
         "resources/node/scripts/kubeadm-run.sh",
@@ -51,10 +45,31 @@ describe("the first master, before it begins a cluster", () => {
         "resources/controlplane/scripts/master.sh",
         "resources/controlplane/scripts/rotation.sh",
         "resources/controlplane/scripts/admin.sh",
+        "resources/controlplane/scripts/proxy-mode.sh",
       ],
     });
+
+  it("lets its node register during `kubeadm init`, although restored data names it as removed", async () => {
+    host.fake("kubectl");
+    // kubeadm waits for the node, which the API refuses while the Lease exists.
+    host.fake(
+      "kubeadm",
+      "timeout 5 sh -c 'until grep -qs \"delete lease removed-h1\" /var/kubectl.calls; do sleep 0.1; done'",
+    );
+    const { status, stderr } = await init("iptables");
     assert.equal(status, 0, stderr);
   });
+
+  for (const [mode, patched] of [
+    ["iptables", true],
+    ["none", false],
+  ] as const)
+    it(`${patched ? "gives" : "has no"} kube-proxy ${patched ? "a CPU request before the cluster is complete" : "to patch"} in mode ${mode}`, async () => {
+      for (const name of ["kubectl", "kubeadm"]) host.fake(name);
+      const { status, stderr } = await init(mode);
+      assert.equal(status, 0, stderr);
+      assert.equal(/patch daemonset kube-proxy .*"requests":\{"cpu"/.test(host.read("/var/before")), patched);
+    });
 
   it("accepts a master whose firewall drops etcd's port, with external etcd", async () => {
     const { status, stderr } = await check(EXTERNAL, { 6443: "refused", 2379: "silent" });
