@@ -50,9 +50,12 @@ export function lastWarning(events: readonly Event[]): string | undefined {
     .at(-1)?.message;
 }
 
-/** What Kubernetes says, each text in one line of at most 300 characters, without those that are absent. */
+/** What Kubernetes says, each text in one short line, without those that are absent. */
 export function briefly(...texts: (string | undefined)[]): string[] {
-  return texts.flatMap((text) => (text ? text.replace(/\s+/g, " ").slice(0, 300) : []));
+  // The middle goes, as the answer of a registry or of a storage server ends a message.
+  return texts.flatMap((text) =>
+    text ? text.replace(/\s+/g, " ").replace(/^(.{120}).{20,}(.{200})$/, "$1 ... $2") : [],
+  );
 }
 
 /** Seconds since an object was created. */

@@ -1,4 +1,4 @@
-import { ageOf, containersOf, type PodSet } from "../../observe/inspectedObjects";
+import { ageOf, briefly, containersOf, type PodSet } from "../../observe/inspectedObjects";
 import type { Objects } from "../../observe/inspection";
 import { isReady, unreadyNodes, type NodeObject, type PodObject, type PodSpec } from "../../observe/objects";
 import type { Expected } from "./expected";
@@ -113,12 +113,11 @@ function faultOf(pod: PodObject): Fault {
   const waits = containerStatuses.flatMap(({ state, image }) =>
     state?.waiting ? `, ${state.waiting.reason} ${image}` : [],
   );
-  const { reason, message = "" } =
+  const { reason, message } =
     containersOf(pod)
       .map(({ state }) => state?.waiting)
       .findLast((why) => why?.reason === "ErrImagePull" || why?.reason === "ImagePullBackOff") ?? {};
-  // The registry's answer is at the end of the kubelet's message.
-  const pull = reason ? ` (${reason}: ${message.length > 220 ? `...${message.slice(-200)}` : message})` : "";
+  const pull = reason ? ` (${briefly(reason, message).join(": ")})` : "";
   return {
     text: `${name} is ${phase}${phase === "Running" ? " but not ready" : ""}${waits.join("")}${pull}`,
     next: `${namespace} describe pod ${name}`,

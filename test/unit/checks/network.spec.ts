@@ -100,10 +100,21 @@ describe("the checks of the pod network", () => {
   it("shorten a long warning about the volume", async () => {
     const cluster = new FakeCluster();
     cluster.probes["volume"] = "Pending";
-    const items = [{ type: "Warning", message: `no such\npool ${"x".repeat(2000)}` }];
+    const items = [{ type: "Warning", message: `no such\npool ${"x".repeat(2000)} in ceph` }];
     cluster.answers["/events"] = { status: 200, body: JSON.stringify({ items, metadata: {} }) };
     const volume = (await cluster.findings({ class: "ceph" })).find(({ check }) => check === "volume");
-    assert.match(volume?.seen ?? "", /no such pool x{100,300}$/);
+    assert.match(volume?.seen ?? "", /no such pool x{50,200} \.\.\. x{50,200} in ceph$/);
+  });
+
+  it("keep the registry's answer, which ends a long message about the helper pod", async () => {
+    const cluster = new FakeCluster();
+    cluster.probes["volume"] = "Pending";
+    const claim = object("volume", { metadata: { uid: "own" } });
+    cluster.answers["persistentvolumeclaims/volume"] = { status: 200, body: JSON.stringify(claim) };
+    const state = `ImagePullBackOff: ${"failed to pull busybox, ".repeat(20)}not found`;
+    cluster.add("pods", pod(`${LOCAL_PATH_NAMESPACE}/helper-pod-create-pvc-own`, state));
+    const volume = (await cluster.findings({ class: "local-path" })).find(({ check }) => check === "volume");
+    assert.match(volume?.seen ?? "", /helper-pod-create-pvc-own: ImagePullBackOff .* not found$/);
   });
 
   it("ask for the cause only if the volume is late", async () => {
