@@ -51,14 +51,15 @@ export function requireSeparateHosts(matchLabels: Record<string, string>): {
  * @see https://kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-constraints/
  */
 export function spreadOverNodes(matchLabels: Record<string, string>): object[] {
+  const { topologyKey, labelSelector } = hostOf(matchLabels);
   return [
     {
       maxSkew: 1,
       // While the first node is the only one, it would get both pods without any skew.
       minDomains: 2,
-      topologyKey: "kubernetes.io/hostname",
+      topologyKey,
       whenUnsatisfiable: "DoNotSchedule",
-      labelSelector: { matchLabels },
+      labelSelector,
       // Counts only pods of the same version. Otherwise a rollout on two nodes would never end.
       matchLabelKeys: ["pod-template-hash"],
     },

@@ -61,7 +61,7 @@ export function calicoValues({ network, profile, endpoint }: Spec) {
     },
     apiServer: {
       enabled: true,
-      // The operator only prefers separate nodes. Without any of these servers, no namespace can be deleted.
+      // The operator only prefers separate nodes. While all of these servers are down, no namespace can be deleted.
       apiServerDeployment: {
         spec: { template: { spec: { topologySpreadConstraints: spreadOverNodes({ apiserver: "true" }) } } },
       },

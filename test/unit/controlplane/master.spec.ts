@@ -60,16 +60,21 @@ describe("the first master, before it begins a cluster", () => {
     assert.equal(status, 0, stderr);
   });
 
-  for (const [mode, patched] of [
-    ["iptables", true],
-    ["none", false],
-  ] as const)
-    it(`${patched ? "gives" : "has no"} kube-proxy ${patched ? "a CPU request before the cluster is complete" : "to patch"} in mode ${mode}`, async () => {
-      for (const name of ["kubectl", "kubeadm"]) host.fake(name);
-      const { status, stderr } = await init(mode);
-      assert.equal(status, 0, stderr);
-      assert.equal(/patch daemonset kube-proxy .*"requests":\{"cpu"/.test(host.read("/var/before")), patched);
-    });
+  /** The calls of kubectl with which a cluster of that mode is made complete. */
+  const callsFor = async (proxyMode: string) => {
+    for (const name of ["kubectl", "kubeadm"]) host.fake(name);
+    const { status, stderr } = await init(proxyMode);
+    assert.equal(status, 0, stderr);
+    return host.read("/var/before");
+  };
+
+  it("gives kube-proxy a CPU request before the cluster is complete", async () => {
+    assert.match(await callsFor("iptables"), /patch daemonset kube-proxy .*"requests":\{"cpu"/);
+  });
+
+  it("patches no kube-proxy in mode none", async () => {
+    assert.doesNotMatch(await callsFor("none"), /patch daemonset kube-proxy/);
+  });
 
   it("accepts a master whose firewall drops etcd's port, with external etcd", async () => {
     const { status, stderr } = await check(EXTERNAL, { 6443: "refused", 2379: "silent" });
