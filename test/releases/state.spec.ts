@@ -1,11 +1,19 @@
 /** Today's program on the state that each release left. test/lab/full/releases does the same with the engine and real hosts. */
 import assert from "node:assert/strict";
 import { readRecord } from "../../components";
-import { FORMAT } from "../../components/spec/record/record";
+import { FORMAT, ROTATED_FORMAT } from "../../components/spec/record/record";
 import type { Run } from "../component/support/engine";
 import type { Example } from "./support/examples";
 import { FORMATS, frozen, ROOT } from "./support/releases";
-import { lastingInputs, runProgram, shortUrn, STATE_EXAMPLES, type State } from "./support/state";
+import {
+  lastingInputs,
+  ROTATED,
+  runProgram,
+  shortUrn,
+  STATE_EXAMPLES,
+  type State,
+  withRotation,
+} from "./support/state";
 
 /** The checks of format 1 were a resource of the first control plane node. Its deletion runs nothing. */
 const FORGOTTEN = /\$command:remote:Command::[\w-]+-master-master-1-check$/;
@@ -50,7 +58,9 @@ for (const format of FORMATS)
 
       it("gets today's record, with the settings and versions that it had", () => {
         const [was, now] = [readRecord(stored.builtWith), readRecord(first.state.builtWith)];
-        assert.deepEqual([was.format, now.format], [Number(format), FORMAT]);
+        // Only a cluster that has replaced a key has that format.
+        const written = Number(format) === ROTATED_FORMAT ? ROTATED_FORMAT - 1 : Number(format);
+        assert.deepEqual([was.format, now.format], [written, FORMAT]);
         assert.deepEqual({ ...now.settings, ...was.settings }, now.settings);
         assert.deepEqual(now.versions, was.versions);
         assert.ok(now.hosts.every(({ origin }) => origin?.joined !== true));
@@ -78,6 +88,25 @@ for (const format of FORMATS)
         );
       });
     });
+
+for (const format of FORMATS.filter((one) => Number(one) >= ROTATED_FORMAT))
+  describe(`a stack of format ${format} whose keys were replaced`, () => {
+    const stored = (frozen(format, "state.json") as Record<string, State>)[ROTATED]!;
+    const { config } = (frozen(format, "examples.json") as Example[]).find(
+      (one) => one.file === STATE_EXAMPLES[0],
+    )!;
+
+    it("keeps its new keys, its id and its counters", async () => {
+      const { run, state } = await runProgram(ROOT, withRotation(config), stored);
+      assertCarriedOn(stored, run);
+      assert.equal(readRecord(state.builtWith).rotation?.["clusterCa"], 1);
+      assert.ok(readRecord(state.builtWith).format! >= ROTATED_FORMAT);
+    });
+
+    it("refuses a config without the counters", async () => {
+      await assert.rejects(runProgram(ROOT, config, stored), /rotation\.clusterCa.*was 1/);
+    });
+  });
 
 describe("a stack of format 1 on which an up of format 2 has failed", () => {
   it("keeps the id that its hosts have, and drops the random one of that run", async () => {

@@ -1,4 +1,6 @@
 /** Runs Pulumi programs with mocks instead of the engine. Records all resources that a program registers. */
+import { X509Certificate } from "node:crypto";
+import { rootCertificates } from "node:tls";
 import * as pulumi from "@pulumi/pulumi";
 import type {
   RegisterResourceOutputsRequest,
@@ -192,17 +194,23 @@ function resourceOf(request: RegisterResourceRequest, urn: string): RegisteredRe
 function outputsOf(type: string, name: string): Record<string, string> {
   const pem = (kind: string, text: string) =>
     `-----BEGIN ${kind}-----\n${text} ${name}\n-----END ${kind}-----\n`;
+  // A rotation parses its new keys, whose names have their counter. Any real certificate will do.
+  const real = /\.\d+(-|$)/.test(name) ? new X509Certificate(rootCertificates[0]!) : undefined;
   switch (type) {
     case "tls:index/privateKey:PrivateKey":
       return {
         privateKeyPem: pem("EC PRIVATE KEY", CANARY),
-        publicKeyPem: pem("PUBLIC KEY", "of"),
+        publicKeyPem:
+          real?.publicKey.export({ type: "spki", format: "pem" }).toString() ?? pem("PUBLIC KEY", "of"),
       };
     case "tls:index/certRequest:CertRequest":
       return { certRequestPem: pem("CERTIFICATE REQUEST", "of") };
     case "tls:index/selfSignedCert:SelfSignedCert":
     case "tls:index/locallySignedCert:LocallySignedCert":
-      return { certPem: pem("CERTIFICATE", "of"), validityEndTime: "2029-12-20T00:00:00Z" };
+      return {
+        certPem: real?.toString() ?? pem("CERTIFICATE", "of"),
+        validityEndTime: "2029-12-20T00:00:00Z",
+      };
     case "random:index/randomPassword:RandomPassword":
       return { result: `${CANARY}-${name}` };
     case "random:index/randomString:RandomString":

@@ -1,12 +1,13 @@
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import type * as parsers from "../../../components/spec/parse";
+import type * as sharing from "../../../components/stack/sharedSettings";
 
 /** A stack config that a release shipped. */
 export interface Example {
   /** Its file in the release. */
   readonly file: string;
-  /** Its section `config`. */
+  /** Its section `config`, with the shared settings of its project. */
   readonly config: Record<string, unknown>;
   /** What the release's parser made of it; see `meaningOf`. */
   readonly meaning: Record<string, unknown>;
@@ -17,12 +18,18 @@ export interface Example {
  * has all names, and the first host in full.
  */
 export function meaningOf(root: string, config: Example["config"]): Example["meaning"] {
-  const parse = createRequire(__filename)(join(root, "components/spec/parse.ts")) as typeof parsers;
+  const load = (file: string): unknown => createRequire(__filename)(join(root, "components", file));
+  const parse = load("spec/parse.ts") as typeof parsers;
   const section = (name: string): unknown =>
     Object.entries(config).find(([key]) => key.endsWith(`:${name}`))?.[1];
   if (section("cluster") === undefined)
     return Object.fromEntries(leaves(parse.parseServices(section("services"))));
-  const { hosts, ...rest } = parse.parseCluster(section("cluster"));
+  // Earlier releases have no shared settings, and lack that file.
+  const { hosts, ...rest } = parse.parseCluster(
+    section("shared") === undefined
+      ? section("cluster")
+      : (load("stack/sharedSettings.ts") as typeof sharing).withShared(section("cluster"), section("shared")),
+  );
   const roles = Object.entries(hosts).map(([role, all]) => [
     role,
     { names: all.map(({ name }) => name), first: all[0] },

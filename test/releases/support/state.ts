@@ -5,12 +5,23 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import type { BuiltWith } from "../../../components";
+import { CLUSTER_KEY } from "../../../components/stack/sharedSettings";
 import { record, type RegisteredResource, type Run, type Wire } from "../../component/support/engine";
 
 const load = createRequire(__filename);
 
 /** Example stacks whose state is frozen: external etcd with Calico, and stacked etcd with kube-router. */
 export const STATE_EXAMPLES = ["Pulumi.dev.yaml", "examples/stacks/Pulumi.small-stacked.yaml"];
+
+/** Key of the frozen state of the first of those examples after all its keys were replaced. Releases before format 6 have none. */
+export const ROTATED = "rotated";
+
+/** A stack config with all counters of `rotation` raised. */
+export function withRotation(config: Record<string, unknown>): Record<string, unknown> {
+  const keys = ["admin", "encryptionKey", "serviceAccountKey", "clusterCa", "frontProxyCa", "etcdCa"];
+  const rotation = Object.fromEntries(keys.map((key) => [key, 1]));
+  return { ...config, [CLUSTER_KEY]: { ...(config[CLUSTER_KEY] as object), rotation } };
+}
 
 /** The part of a stack's state that a later release must respect. */
 export interface State {
