@@ -89,6 +89,11 @@ describe("the checks of what others run on the cluster", () => {
       (c) => c.add("events", event("Unhealthy", 3, 60), event("BackOff", 500, 7200)),
     ],
     [
+      "accept that a pod had no node until a host was added",
+      "ok events",
+      (c) => c.add("events", event("FailedScheduling", 20, 60)),
+    ],
+    [
       "warn of repeated ones",
       "warn events: again and again: FailedMount of shop/db (40 times)",
       (c) => c.add("events", event("FailedMount", 40, 60)),
