@@ -23,8 +23,8 @@ export function scaled(seconds: number): number {
 }
 
 /** Repeats an attempt until it succeeds, or until {@link scaled} seconds have passed. Then it fails with the last attempt's error. */
-export function eventually<T>(seconds: number, attempt: () => Promise<T>): Promise<T> {
-  return within(scaled(seconds), attempt);
+export function eventually<T>(seconds: number, attempt: () => Promise<T>, pauseMs?: number): Promise<T> {
+  return within(scaled(seconds), attempt, pauseMs);
 }
 
 /** Like {@link eventually}, but with the same timeout on every machine: for times that the test must prove. */

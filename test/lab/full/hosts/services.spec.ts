@@ -38,6 +38,16 @@ async function upWithoutLostRequests(deadAddress: string): Promise<void> {
   assert.deepEqual(answers.failures, []);
 }
 
+async function assertOnlyLabWarnings(): Promise<void> {
+  const problems = (await health()).findings.filter(({ verdict }) => verdict !== "ok");
+  assert.deepEqual(
+    problems
+      .map(({ check, verdict, seen }) => `${verdict} ${check} ${seen}`)
+      .filter((line) => !LAB_ALERTS.test(line) && !LAB_WARNINGS.test(line)),
+    [],
+  );
+}
+
 describe("an exchange of hosts in a cluster with monitoring and samples", () => {
   let dead = "";
   let deadAddress = "";
@@ -76,14 +86,7 @@ describe("an exchange of hosts in a cluster with monitoring and samples", () => 
       for (const gone of [dead, deadAddress])
         assert(!addresses.includes(gone), `Prometheus still asks ${gone}`);
     });
-    await eventually(300, async () => {
-      const problems = (await health()).findings.filter(({ verdict }) => verdict !== "ok");
-      assert.deepEqual(
-        problems
-          .map(({ check, verdict, seen }) => `${verdict} ${check} ${seen}`)
-          .filter((line) => !LAB_ALERTS.test(line) && !LAB_WARNINGS.test(line)),
-        [],
-      );
-    });
+    // Run without a pause, `ha health` would fill the processors, and so raise the alerts whose end it waits for.
+    await eventually(300, assertOnlyLabWarnings, 20_000);
   });
 });
