@@ -114,10 +114,10 @@ function webhooks(down: readonly string[]): Finding {
 /** Single warnings are normal. The checks of pods name a pod without a node, and unlike its events they stop when it has one. */
 function events(all: readonly api.Event[], now: number): Finding {
   const times = ({ series, count = 1 }: api.Event): number => series?.count ?? count;
-  const recent = all.filter((event) => api.timeOf(event) >= now - EVENTS.minutes * 60_000);
-  const often = recent
-    .filter((event) => times(event) >= EVENTS.count && event.reason !== "FailedScheduling")
-    .sort((a, b) => times(b) - times(a));
+  const recent = all.filter(
+    (event) => event.reason !== "FailedScheduling" && api.timeOf(event) >= now - EVENTS.minutes * 60_000,
+  );
+  const often = recent.filter((event) => times(event) >= EVENTS.count).sort((a, b) => times(b) - times(a));
   if (often.length === 0)
     return ok(
       "events",
