@@ -1,6 +1,5 @@
 /** Runs Pulumi programs with mocks instead of the engine. Records all resources that a program registers. */
 import { X509Certificate } from "node:crypto";
-import { rootCertificates } from "node:tls";
 import * as pulumi from "@pulumi/pulumi";
 import type {
   RegisterResourceOutputsRequest,
@@ -190,12 +189,22 @@ function resourceOf(request: RegisterResourceRequest, urn: string): RegisteredRe
   };
 }
 
+/** A certificate that can be parsed. It must not change, as frozen states of releases contain it. */
+const CERTIFICATE = new X509Certificate(`-----BEGIN CERTIFICATE-----
+MIIBBzCBrgIBATAKBggqhkjOPQQDAjAPMQ0wCwYDVQQDDARtb2NrMCAXDTI2MTIz
+MDEzMTIyNVoYDzIxMjYxMjA2MTMxMjI1WjAPMQ0wCwYDVQQDDARtb2NrMFkwEwYH
+KoZIzj0CAQYIKoZIzj0DAQcDQgAEy4BPJFJI2VobBzxEqE6fdb2s+SDQwV7unCem
+CZcLDfnt5hdt2UXwwg60ENo2igrCgeUwGJCci0xxP3cr10dFtjAKBggqhkjOPQQD
+AgNIADBFAiEA+iKJfTbtGZ5MN/S14m4eD4O5RRfFYoE0nLfl/F9BErcCIHqgDMMk
+WpVW3Mc9SI35+96hRQav0zKy+IlUxAEVefBi
+-----END CERTIFICATE-----`);
+
 /** Outputs of the providers' resources. */
 function outputsOf(type: string, name: string): Record<string, string> {
   const pem = (kind: string, text: string) =>
     `-----BEGIN ${kind}-----\n${text} ${name}\n-----END ${kind}-----\n`;
-  // A rotation parses its new keys, whose names have their counter. Any real certificate will do.
-  const real = /\.\d+(-|$)/.test(name) ? new X509Certificate(rootCertificates[0]!) : undefined;
+  // A rotation parses its new keys, whose names have their counter.
+  const real = /\.\d+(-|$)/.test(name) ? CERTIFICATE : undefined;
   switch (type) {
     case "tls:index/privateKey:PrivateKey":
       return {
