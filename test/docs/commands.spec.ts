@@ -8,10 +8,16 @@ const { scripts } = JSON.parse(read("package.json")) as { scripts: Record<string
 /** The lab's own commands, as its command line declares them. */
 const LAB = [...read("lab/cli.ts").matchAll(/(?:\.command|^\w+)\("(\w+)"/gm)].map(([, name]) => name);
 
+/** The paths of all that is below a directory of the repository. */
+const filesOf = (directory: string): string[] =>
+  readdirSync(join(ROOT, directory), { recursive: true, encoding: "utf8" }).map((file) =>
+    join(directory, file),
+  );
+
 /** The commands of `ha`, with those below them such as `etcd status`. */
-const HA = readdirSync(join(ROOT, "ha"), { recursive: true, encoding: "utf8" })
+const HA = filesOf("ha")
   .filter((file) => file.endsWith(".ts"))
-  .flatMap((file) => [...read(`ha/${file}`).matchAll(/\.command\("(\w+)"/g)].map(([, name]) => name));
+  .flatMap((file) => [...read(file).matchAll(/\.command\("(\w+)"/g)].map(([, name]) => name));
 
 interface Named {
   readonly file: string;
@@ -54,5 +60,19 @@ describe("commands that the documents name", () => {
       /(?:^|bash |\$\(|; )((?:bench|lab|components|test|tools|\.ci|\.github)\/[\w./-]+\.\w+|\.ci\/run)/g,
     );
     for (const { file, name } of named) assert(existsSync(join(ROOT, name)), `${file}: there is no ${name}`);
+  });
+});
+
+describe("pages and messages", () => {
+  it("advise no command that would fetch another's package from the registry", () => {
+    const fetches = /\b(npx|npm (exec|x|install|i)|dlx|bunx)( +-[\w=-]*)* +ha(-kubernetes)?(?![\w./-])/;
+    const sources = ["components", "ha", "policies"]
+      .flatMap(filesOf)
+      .filter((file) => /\.(ts|sh|yaml)$/.test(file));
+    const files = [...pages().map(({ file }) => file), ...sources];
+    assert.deepEqual(
+      files.filter((file) => fetches.test(read(file))),
+      [],
+    );
   });
 });

@@ -16,7 +16,7 @@ import { join } from "node:path";
 import { RULES } from "../../policies/rules";
 import { runExample, type Result } from "./examples";
 import { Outside, policiesOf } from "./installed";
-import { pages, read, ROOT } from "./markdown";
+import { read, ROOT } from "./markdown";
 
 /** A version within the range of the package's peer dependency, but not the one that the checkout has. */
 const OWN_RANDOM = "4.21.6";
@@ -292,19 +292,5 @@ describe("the package, installed outside the checkout", function () {
       join(projects.git, "services"),
     ])
       outside.run([TSC, "-p", "tsconfig.json", ...TYPES], at);
-  });
-});
-
-describe("pages and messages", () => {
-  it("advise no command that would fetch another's package from the registry", () => {
-    const fetches = /\b(npx|npm (exec|x|install|i)|dlx|bunx)( +-[\w=-]*)* +ha(-kubernetes)?(?![\w./-])/;
-    const sources = ["components", "ha", "policies"]
-      .flatMap((part) => filesIn(join(ROOT, part)).map((file) => join(part, file)))
-      .filter((file) => /\.(ts|sh|yaml)$/.test(file));
-    const files = [...pages().map(({ file }) => file), ...sources];
-    assert.deepEqual(
-      files.filter((file) => fetches.test(read(file))),
-      [],
-    );
   });
 });

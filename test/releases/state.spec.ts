@@ -40,11 +40,17 @@ function assertCarriedOn({ resources }: State, run: Run): void {
   }
 }
 
+/** A frozen state, and the config of the example that it was built from. */
+function frozenStack(format: string, file = STATE_EXAMPLES[0]!, state = file) {
+  const stored = (frozen(format, "state.json") as Record<string, State>)[state]!;
+  const { config } = (frozen(format, "examples.json") as Example[]).find((one) => one.file === file)!;
+  return { stored, config };
+}
+
 for (const format of FORMATS)
   for (const file of STATE_EXAMPLES)
     describe(`a stack of format ${format}, built from ${file}`, () => {
-      const stored = (frozen(format, "state.json") as Record<string, State>)[file]!;
-      const { config } = (frozen(format, "examples.json") as Example[]).find((one) => one.file === file)!;
+      const { stored, config } = frozenStack(format, file);
       let first: Awaited<ReturnType<typeof runProgram>>;
       before(async () => (first = await runProgram(ROOT, config, stored)));
 
@@ -91,10 +97,7 @@ for (const format of FORMATS)
 
 for (const format of FORMATS.filter((one) => Number(one) >= ROTATED_FORMAT))
   describe(`a stack of format ${format} whose keys were replaced`, () => {
-    const stored = (frozen(format, "state.json") as Record<string, State>)[ROTATED]!;
-    const { config } = (frozen(format, "examples.json") as Example[]).find(
-      (one) => one.file === STATE_EXAMPLES[0],
-    )!;
+    const { stored, config } = frozenStack(format, STATE_EXAMPLES[0], ROTATED);
 
     it("keeps its new keys, its id and its counters", async () => {
       const { run, state } = await runProgram(ROOT, withRotation(config), stored);
@@ -110,14 +113,11 @@ for (const format of FORMATS.filter((one) => Number(one) >= ROTATED_FORMAT))
 
 describe("a stack of format 1 on which an up of format 2 has failed", () => {
   it("keeps the id that its hosts have, and drops the random one of that run", async () => {
-    const [file = ""] = STATE_EXAMPLES;
-    const [one, two] = ["1", "2"].map(
-      (format) => (frozen(format, "state.json") as Record<string, State>)[file]!,
-    );
-    const { config } = (frozen("1", "examples.json") as Example[]).find((example) => example.file === file)!;
-    const id = Object.entries(two!.resources).filter(([urn]) => urn.endsWith("-cluster-id"));
+    const { stored: one, config } = frozenStack("1");
+    const { stored: two } = frozenStack("2");
+    const id = Object.entries(two.resources).filter(([urn]) => urn.endsWith("-cluster-id"));
     assert.equal(id.length, 1);
-    const resources = { ...one!.resources, ...Object.fromEntries(id) };
-    assertCarriedOn(one!, (await runProgram(ROOT, config, { ...one, resources })).run);
+    const resources = { ...one.resources, ...Object.fromEntries(id) };
+    assertCarriedOn(one, (await runProgram(ROOT, config, { ...one, resources })).run);
   });
 });

@@ -18,6 +18,7 @@ export const ROTATED = "rotated";
 
 /** A stack config with all counters of `rotation` raised. */
 export function withRotation(config: Record<string, unknown>): Record<string, unknown> {
+  // Not the product's list, as a key that is added later must not change the config of a frozen state.
   const keys = ["admin", "encryptionKey", "serviceAccountKey", "clusterCa", "frontProxyCa", "etcdCa"];
   const rotation = Object.fromEntries(keys.map((key) => [key, 1]));
   return { ...config, [CLUSTER_KEY]: { ...(config[CLUSTER_KEY] as object), rotation } };

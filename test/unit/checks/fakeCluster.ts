@@ -177,6 +177,9 @@ export class FakeCluster implements Inspector, Clock {
   }
 }
 
+/** Parameters of checks that look only once. */
+export const FAST = { fast: "yes" };
+
 /** What is wrong; how the finding begins, as "VERDICT CHECK: SEEN -> NEXT", or a pattern for it; the fault; parameters. */
 export type Case = [string, string | RegExp, (cluster: FakeCluster) => unknown, Parameters?];
 
