@@ -104,9 +104,10 @@ describe("a site with a proxy, a private CA and a registry, whose hosts have set
   it("saves etcd and workloads through the proxy", async () => {
     const toBucket = async (): Promise<number> =>
       (await proxy.requests()).filter((request) => request === `CONNECT ${INSIDE}:9443`).length;
+    const before = await toBucket();
     await backUp("through-proxy", 60);
     const ofVelero = await toBucket();
-    assert(ofVelero > 0);
+    assert(ofVelero > before);
     await runOn("m1", `systemctl start ${PROGRAM}`);
     assert.match(JSON.stringify(await listSnapshots("m1")), /"store"/);
     assert((await toBucket()) > ofVelero);
