@@ -1,22 +1,15 @@
 import { strict as assert } from "node:assert";
-import { CHECK_IMAGE } from "../../../../components/spec/artifacts";
-import { FORMAT } from "../../../../components/spec/record/record";
-import type { Shape } from "../../../../lab/labHosts";
-import {
-  COMPACT_WITH_WORKER,
-  EXTERNAL,
-  MASTERS,
-  removeAll,
-  STACKED,
-  withNewHosts,
-} from "../../support/cluster";
-import { destroyAndCheck } from "../../support/destroy";
-import { ha, health } from "../../support/ha";
-import { apply, kubectl, waitFor, waitForNodes } from "../../support/kubectl";
-import { assertUpChangesNothing, failingUp, runOn, saveKubeconfig, up } from "../../support/lab";
-import { haOfRelease, RELEASED, upWithRelease, type Format } from "../../support/releases";
-import { SurvivalCheck } from "../../support/survivalCheck";
-import { eventually, scaled } from "../../support/timeouts";
+import { CHECK_IMAGE } from "../../../components/spec/artifacts";
+import { FORMAT } from "../../../components/spec/record/record";
+import type { Shape } from "../../../lab/labHosts";
+import { EXTERNAL, MASTERS, removeAll, STACKED, withNewHosts } from "./cluster";
+import { destroyAndCheck } from "./destroy";
+import { ha, health } from "./ha";
+import { apply, kubectl, waitFor, waitForNodes } from "./kubectl";
+import { assertUpChangesNothing, failingUp, runOn, saveKubeconfig, up } from "./lab";
+import { haOfRelease, RELEASED, upWithRelease, type Format } from "./releases";
+import { SurvivalCheck } from "./survivalCheck";
+import { eventually, scaled } from "./timeouts";
 
 const POD_WITH_VOLUME = `
 apiVersion: v1
@@ -56,17 +49,11 @@ const processes = (hosts: readonly string[]) =>
     ),
   );
 
-/** Format 1 has other resources in each topology. The later ones differ from today in both alike. */
-const CASES: [Format, Shape][] = [
-  [1, EXTERNAL],
-  [1, STACKED],
-  [2, STACKED],
-  [3, STACKED],
-  [4, COMPACT_WITH_WORKER],
-  [5, COMPACT_WITH_WORKER],
-];
-
-for (const [format, shape] of CASES)
+/**
+ * The tests of a cluster that an earlier release has built. Each cluster has a spec file, so that it has a result of its own.
+ * Format 1 has other resources in each topology. The later ones differ from today in both alike.
+ */
+export function describeReleasedCluster(format: Format, shape: Shape): void {
   describe(`a cluster of format ${format} (${RELEASED[format]}) with ${shape.topology} etcd`, function () {
     this.timeout(scaled(900) * 1000);
     this.bail(true);
@@ -135,3 +122,4 @@ for (const [format, shape] of CASES)
 
     it("is wiped by `destroy`, which takes no file of that release for the host's own", destroyAndCheck);
   });
+}

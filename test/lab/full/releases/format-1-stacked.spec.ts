@@ -1,0 +1,4 @@
+import { STACKED } from "../../support/cluster";
+import { describeReleasedCluster } from "../../support/releasedCluster";
+
+describeReleasedCluster(1, STACKED);
