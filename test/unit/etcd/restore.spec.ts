@@ -166,6 +166,20 @@ describe("a member of etcd that goes back to a snapshot", function () {
         );
   });
 
+  it("saves its data while it runs, on a host that has never been restored", async () => {
+    own();
+    const [client, peer] = [await freePort(), await freePort()].map((port) => `http://127.0.0.1:${port}`);
+    const running = `setpriv --pdeathsig KILL etcd --data-dir /var/lib/etcd --force-new-cluster --listen-peer-urls ${peer} \\
+      --listen-client-urls ${client} --advertise-client-urls ${client} 3>&- 4>&- 9>&- &
+      member_ctl() { etcdctl --endpoints ${client} "$@"; }
+      retry 30 0.2 member_ctl endpoint health`;
+    const { status, stdout, stderr } = await phase("restore_save", { living: "true" }, running);
+    assert.equal(status, 0, stderr);
+    const [, file = ""] = /^file=(.*)$/m.exec(stdout) ?? [];
+    const checked = await phase("restore_check", { file, ca: CA });
+    assert.match(checked.stdout, /^keys=[45]$/m, checked.stderr);
+  });
+
   it("saves the data of a restore that was killed before etcd started", async () => {
     assert.equal(await restore("one"), "");
     assert.match((await phase("restore_survey")).stdout, /^unused=one S-e1\nstarted=$/m);

@@ -103,6 +103,7 @@ phase_restore_save() {
     data=$RESTORE_ASIDE/${param[aside]}
   elif [ "${param[living]:-}" = true ]; then
     preflight_disk "$RESTORE_NOTES" $(($(du -sm "$data" | cut -f 1) + 128))
+    make_directory "$RESTORE_NOTES"
     member_ctl --command-timeout=600s snapshot save "$RESTORE_COPY"
     echo "file=$RESTORE_COPY" >&3
     return
