@@ -48,7 +48,7 @@ export class FullRun {
 
   /** Runs the spec files with `only` in their path, and returns whether all passed. Green ones run only if `again` is set. */
   async run(only: string, again: boolean): Promise<boolean> {
-    const chosen = this.specs.filter((spec) => spec.includes(only));
+    const chosen = this.specs.filter((spec) => `${spec}${ENDING}`.includes(only));
     if (chosen.length === 0)
       throw new Error(`no spec file below ${FOLDER} has "${only}" in its path. Next: --list`);
     if (differs("HEAD", INVOLVED)) progress.say("there are uncommitted changes: results will count as stale");
