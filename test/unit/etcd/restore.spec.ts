@@ -50,6 +50,15 @@ describe("a member of etcd that goes back to a snapshot", function () {
     assert.equal(status, 70, stderr);
     assert.match(stderr, words);
   };
+  /** Saves the member's data, and returns what the check of the saved file prints. */
+  const saved = async (parameters: Record<string, string> = {}, before = "") => {
+    const save = await phase("restore_save", parameters, before);
+    assert.equal(save.status, 0, save.stderr);
+    const [, file = ""] = /^file=(.*)$/m.exec(save.stdout) ?? [];
+    const check = await phase("restore_check", { file, ca: CA });
+    assert.equal(check.status, 0, check.stderr);
+    return check.stdout;
+  };
   const change = (edit: (bytes: Buffer) => Buffer) =>
     writeFileSync(host.at("/var/snapshot.db"), edit(Buffer.from(snapshot)));
 
@@ -151,11 +160,7 @@ describe("a member of etcd that goes back to a snapshot", function () {
 
   it("saves its data while it is stopped, with writes that are only in its log, and does not change it", async () => {
     own();
-    const { status, stdout, stderr } = await phase("restore_save");
-    assert.equal(status, 0, stderr);
-    const [, file = ""] = /^file=(.*)$/m.exec(stdout) ?? [];
-    const checked = await phase("restore_check", { file, ca: CA });
-    assert.match(checked.stdout, /^revision=[56]\nkeys=[45]$/m, checked.stderr);
+    assert.match(await saved(), /^revision=[56]\nkeys=[45]$/m);
     for (const path of readdirSync(join(data, "data", "member"), { recursive: true, encoding: "utf8" }))
       if (/\.(wal|snap)$|db$/.test(path))
         assert(
@@ -173,20 +178,13 @@ describe("a member of etcd that goes back to a snapshot", function () {
       --listen-client-urls ${client} --advertise-client-urls ${client} 3>&- 4>&- 9>&- &
       member_ctl() { etcdctl --endpoints ${client} "$@"; }
       retry 30 0.2 member_ctl endpoint health`;
-    const { status, stdout, stderr } = await phase("restore_save", { living: "true" }, running);
-    assert.equal(status, 0, stderr);
-    const [, file = ""] = /^file=(.*)$/m.exec(stdout) ?? [];
-    const checked = await phase("restore_check", { file, ca: CA });
-    assert.match(checked.stdout, /^keys=[45]$/m, checked.stderr);
+    assert.match(await saved({ living: "true" }, running), /^keys=[45]$/m);
   });
 
   it("saves the data of a restore that was killed before etcd started", async () => {
     assert.equal(await restore("one"), "");
     assert.match((await phase("restore_survey")).stdout, /^unused=one S-e1\nstarted=$/m);
-    const { stdout } = await phase("restore_save");
-    const [, file = ""] = /^file=(.*)$/m.exec(stdout) ?? [];
-    const checked = await phase("restore_check", { file, ca: CA });
-    assert.match(checked.stdout, /^revision=1004$/m, checked.stderr);
+    assert.match(await saved(), /^revision=1004$/m);
   });
 
   it("notes a start by a boot of its host after a killed restore, and keeps that data in the next restore", async () => {
