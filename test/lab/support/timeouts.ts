@@ -17,9 +17,16 @@ export function measureTimeoutFactor(): number {
   return factor;
 }
 
+const timeoutFactor = (): number => Number(process.env[FACTOR] ?? measureTimeoutFactor());
+
+/** How many times slower than a quiet machine with 2 processors this one was at the start of the run; at least 1. */
+export function measuredSlowness(): number {
+  return timeoutFactor() / RESERVE;
+}
+
 /** Converts seconds on a quiet machine with 2 processors to a timeout for this machine. Not for times that a test measures. */
 export function scaled(seconds: number): number {
-  return Math.ceil(seconds * Number(process.env[FACTOR] ?? measureTimeoutFactor()));
+  return Math.ceil(seconds * timeoutFactor());
 }
 
 /** Repeats an attempt until it succeeds, or until {@link scaled} seconds have passed. Then it fails with the last attempt's error. */
