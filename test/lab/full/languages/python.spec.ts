@@ -8,6 +8,7 @@ import * as hosts from "../../../../lab/hosts/hosts";
 import { inLabNetwork, STACK } from "../../../../lab/lab";
 import { run } from "../../../../lab/run";
 import { pulumiUp, writeKubeconfig } from "../../../../lab/up";
+import { pend } from "../../../unit/support/programs";
 import { assertChecksPassed } from "../../support/checks";
 import { beforeWithoutTimeout, COMPACT, newHosts, removeAll } from "../../support/cluster";
 import { deleteLines, restoreLines, setLost } from "../../support/hostLines";
@@ -38,7 +39,8 @@ describe("examples/python and examples/yaml, after pulumi package add", function
   before(async function () {
     // The CLI that the lab compiles has no other language hosts, so this needs the official one on PATH.
     bin = await run("bash", [join(lab.root, "lab/tools/pulumi.sh"), "--found"]);
-    if (!["python", "yaml"].every((name) => existsSync(join(bin, `pulumi-language-${name}`)))) this.skip();
+    if (!["python", "yaml"].every((name) => existsSync(join(bin, `pulumi-language-${name}`))))
+      pend(this, "needs Pulumi on PATH, with its language hosts for Python and YAML");
   });
 
   beforeWithoutTimeout(async () => {

@@ -1,5 +1,6 @@
 import { strict as assert } from "node:assert";
 import { existsSync } from "node:fs";
+import { pend } from "../../../unit/support/programs";
 import { assertChecksPassed } from "../../support/checks";
 import { COMPACT_WITH_WORKER, MASTERS, withCluster } from "../../support/cluster";
 import { ha, startHa } from "../../support/ha";
@@ -69,7 +70,7 @@ describe("settings of a running cluster", () => {
     );
 
   it("stop at the first kube-proxy that does not start, which goes back", async function () {
-    if (existsSync("/proc/net/ip_vs")) this.skip();
+    if (existsSync("/proc/net/ip_vs")) pend(this, "needs a kernel without IPVS");
     const pids = () => Promise.all(NODES.map((node) => runOn(node, "pgrep -x kube-proxy")));
     const before = await pids();
     await setProxyMode("ipvs");
