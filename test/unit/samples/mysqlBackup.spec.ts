@@ -69,6 +69,33 @@ for (const engine of MYSQL_ENGINES)
       for (const name of MYSQL_SERVERS) assert.equal(servers.sql(name, ROWS), saved);
     });
 
+    it("saves and restores databases whose names have special characters", async () => {
+      const names = ["web shop", "*", "--no-data", "a`b"];
+      // MySQL's own mysqldump fails on a name that needs an escape.
+      if (engine === "mariadb") names.push("a\\tb", "two\nlines");
+      const databases = names.map((name) => `\`${name.replaceAll("`", "``")}\``);
+      for (const [index, name] of databases.entries())
+        servers.sql("mysql-0", `CREATE DATABASE ${name}; CREATE TABLE ${name}.t AS SELECT ${index} AS n`);
+      for (const name of MYSQL_SERVERS) servers.backUp(name);
+      await Promise.all(MYSQL_SERVERS.map((name) => servers.kill(name)));
+      servers.restored("daily-names");
+      for (const name of MYSQL_SERVERS) servers.boot(name);
+      await servers.until({ "mysql-0": "primary", "mysql-1": "replica", "mysql-2": "replica" });
+      for (const server of MYSQL_SERVERS)
+        for (const [index, name] of databases.entries())
+          assert.equal(servers.sql(server, `SELECT n FROM ${name}.t`), String(index));
+      if (engine !== "mariadb") return;
+
+      // An interrupted copy leaves databases on a server whose record says that it has no data.
+      await servers.leave("mysql-2");
+      servers.sql("mysql-2", "SET sql_log_bin = 0; UPDATE ha_kubernetes.role SET term = 0, name = ''");
+      await servers.kill("mysql-2");
+      servers.boot("mysql-2");
+      await servers.until({ "mysql-2": "replica" }, 60);
+      for (const [index, name] of databases.entries())
+        assert.equal(servers.sql("mysql-2", `SELECT n FROM ${name}.t`), String(index));
+    });
+
     it("makes no server writable if the backup has no dump", async () => {
       await Promise.all(MYSQL_SERVERS.map((name) => servers.kill(name)));
       servers.restored("daily-4");

@@ -87,9 +87,13 @@ readonly OWN_SCHEMAS="'mysql', 'sys', 'performance_schema', 'information_schema'
 
 # dump SERVER: prints a consistent dump of all databases, without accounts; it locks nothing
 dump() {
-  local CONNECT names
-  names=$(ask "$1" <<<"SELECT schema_name FROM information_schema.schemata WHERE schema_name NOT IN ($OWN_SCHEMAS)")
+  local CONNECT lines line name names=()
+  lines=$(ask "$1" <<<"SELECT schema_name FROM information_schema.schemata WHERE schema_name NOT IN ($OWN_SCHEMAS)")
+  while IFS= read -r line; do
+    # The client escapes a backslash, a tab or a line break in a name.
+    printf -v name %b "$line"
+    [[ -z $name ]] || names+=("$name")
+  done <<<"$lines"
   connection "$1"
-  # shellcheck disable=SC2086
-  "$DUMPER" "${CONNECT[@]}" "${DUMP_OPTIONS[@]}" --single-transaction --routines --events --databases $names
+  "$DUMPER" "${CONNECT[@]}" "${DUMP_OPTIONS[@]}" --single-transaction --routines --events --databases -- "${names[@]}"
 }

@@ -71,8 +71,8 @@ seed() {
   local CONNECT logged name position states=()
   logged=$(ask "$1" <<<'SELECT @@gtid_binlog_state')
   # Removes the databases of an earlier attempt that was interrupted.
-  unlogged "$ME" < <(ask "$ME" <<<"SELECT CONCAT('DROP DATABASE \`', schema_name, '\`;') FROM information_schema.schemata
-    WHERE schema_name NOT IN ($OWN_SCHEMAS)")
+  unlogged "$ME" < <(ask "$ME" --raw <<<"SELECT CONCAT('DROP DATABASE \`', REPLACE(schema_name, '\`', '\`\`'), '\`;')
+    FROM information_schema.schemata WHERE schema_name NOT IN ($OWN_SCHEMAS)")
   ask "$ME" <<<'STOP SLAVE; RESET SLAVE ALL; RESET MASTER;'
   connection "$1"
   # Reads in a single transaction without locks, so that commits and the dump don't wait for each other.
