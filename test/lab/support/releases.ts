@@ -9,7 +9,14 @@ import { pulumiUp, readState } from "../../../lab/up";
 import { lab, progress } from "./lab";
 
 /** The commit that released each format, as CONTRIBUTING.md lists them. */
-export const RELEASED = { 1: "23ff217", 2: "f5279d2", 3: "1078ec5", 4: "bf1d545", 5: "2df452a6" } as const;
+export const RELEASED = {
+  1: "23ff217",
+  2: "f5279d2",
+  3: "1078ec5",
+  4: "bf1d545",
+  5: "2df452a6",
+  6: "3e779273",
+} as const;
 
 /** A released format. */
 export type Format = keyof typeof RELEASED;

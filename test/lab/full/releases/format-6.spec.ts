@@ -1,0 +1,4 @@
+import { COMPACT_WITH_WORKER } from "../../support/cluster";
+import { describeReleasedCluster } from "../../support/releasedCluster";
+
+describeReleasedCluster(6, COMPACT_WITH_WORKER);
