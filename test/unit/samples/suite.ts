@@ -3,6 +3,9 @@ import { need } from "../support/programs";
 import { ENGINES } from "./engines";
 import { TestServers } from "./servers";
 
+/** The roles after a first start, and after a restore. */
+export const IN_SERVICE = { "mysql-0": "primary", "mysql-1": "replica", "mysql-2": "replica" };
+
 /** Starts three servers before a suite, and stops them after it. Each test continues with the state that the one before it left. */
 export function withServers(
   suite: Mocha.Suite,
@@ -15,7 +18,7 @@ export function withServers(
     need(this, ...ENGINES[engine].programs);
     started = await TestServers.start(engine);
     give(started);
-    await started.until({ "mysql-0": "primary", "mysql-1": "replica", "mysql-2": "replica" });
+    await started.until(IN_SERVICE);
   });
   after(() => started?.stop());
 }
