@@ -1,6 +1,8 @@
 import { appendFile } from "node:fs/promises";
 import { join } from "node:path";
+import { hostsOf } from "../../../lab/labHosts";
 import { run } from "../../../lab/run";
+import { readState } from "../../../lab/up";
 import { lab, runOn, progress } from "../support/lab";
 
 /**
@@ -16,9 +18,12 @@ export async function printFailureReport(log: string): Promise<void> {
   };
   await print("load and memory", run("bash", ["-c", "uptime; free -m"]));
   await print("last lines of up", run("tail", ["-n", "30", join(lab.dir, "up.log")]));
+  const state = await readState(lab);
+  const hosts = state ? hostsOf(state.shape) : [];
+  const balancers = hosts.filter(({ role }) => [role].flat().includes("loadbalancer"));
   const balancer =
     "journalctl -u haproxy -u keepalived --no-pager -o short-precise | grep -v ' api apiservers/'";
-  for (const name of ["lb1", "lb2"])
+  for (const { name } of balancers)
     await print(`load balancer ${name}`, runOn(name, `${balancer} | tail -n 20 | cut -c1-200`));
   // From one master's API server, as the VIP may be the cause of the failure.
   const onMaster = (title: string, command: string) =>
