@@ -1,6 +1,8 @@
 import { appendFile } from "node:fs/promises";
 import { join } from "node:path";
-import { hostsOf } from "../../../lab/labHosts";
+import type { Role } from "../../../components/spec/types";
+import { running } from "../../../lab/hosts/hosts";
+import { hostsOf, type ShapeHost } from "../../../lab/labHosts";
 import { run } from "../../../lab/run";
 import { readState } from "../../../lab/up";
 import { lab, runOn, progress } from "../support/lab";
@@ -18,18 +20,16 @@ export async function printFailureReport(log: string): Promise<void> {
   };
   await print("load and memory", run("bash", ["-c", "uptime; free -m"]));
   await print("last lines of up", run("tail", ["-n", "30", join(lab.dir, "up.log")]));
-  const state = await readState(lab);
-  const hosts = state ? hostsOf(state.shape) : [];
-  const balancers = hosts.filter(({ role }) => [role].flat().includes("loadbalancer"));
   const balancer =
     "journalctl -u haproxy -u keepalived --no-pager -o short-precise | grep -v ' api apiservers/'";
-  for (const { name } of balancers)
+  for (const { name } of await runningAs("loadbalancer"))
     await print(`load balancer ${name}`, runOn(name, `${balancer} | tail -n 20 | cut -c1-200`));
   // From one master's API server, as the VIP may be the cause of the failure.
+  const [master] = await runningAs("master");
+  if (!master) return;
   const onMaster = (title: string, command: string) =>
-    print(`${title}, from m1`, runOn("m1", `${command} 2>&1 | tail -n 40`));
-  const kubectl =
-    "timeout 60 kubectl --kubeconfig /etc/kubernetes/admin.conf --server https://192.168.10.101:6443 get";
+    print(`${title}, from ${master.name}`, runOn(master.name, `${command} 2>&1 | tail -n 40`));
+  const kubectl = `timeout 60 kubectl --kubeconfig /etc/kubernetes/admin.conf --server https://${master.address}:6443 get`;
   await onMaster("nodes", `${kubectl} nodes -o wide`);
   await onMaster("pods", `${kubectl} pods -A -o wide`);
   await onMaster("warnings", `${kubectl} events -A --field-selector=type=Warning --sort-by=.lastTimestamp`);
@@ -37,4 +37,12 @@ export async function printFailureReport(log: string): Promise<void> {
     "last errors of the kubelet",
     "journalctl -u kubelet --no-pager -o cat | grep ^E | tail -n 10 | cut -c1-300",
   );
+}
+
+/** The lab's hosts that have this role and run. */
+async function runningAs(wanted: Role): Promise<ShapeHost[]> {
+  const state = await readState(lab);
+  if (!state) return [];
+  const names = new Set((await running(lab)).map(({ name }) => name));
+  return hostsOf(state.shape).filter(({ name, role }) => names.has(name) && [role].flat().includes(wanted));
 }
