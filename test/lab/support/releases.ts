@@ -15,7 +15,7 @@ export const RELEASED = {
   3: "1078ec5",
   4: "bf1d545",
   5: "2df452a6",
-  6: "3e779273",
+  6: "54189b71",
 } as const;
 
 /** A released format. */

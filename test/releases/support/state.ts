@@ -36,10 +36,12 @@ export function shortUrn(urn: string): string {
   return urn.split("::").slice(2).join("::");
 }
 
+/** Names of the ids that are meant to be replaced by an edit of the config or of a script. */
+const EDIT_ID = /-((removal|script)-edit|rolling-(etcd|master|worker))$/;
+
 /** The inputs of a resource that {@link State} has. */
 export function lastingInputs({ type, name, inputs }: RegisteredResource): Record<string, Wire> {
-  const isEditId = /-(removal-edit|rolling-(etcd|master|worker))$/.test(name);
-  if (/^(tls|random):/.test(type) && !isEditId) return inputs;
+  if (/^(tls|random):/.test(type) && !EDIT_ID.test(name)) return inputs;
   const kept = type.endsWith(":Release") ? ["chart"] : ["delete", "clusterIdentifier"];
   return Object.fromEntries(Object.entries(inputs).filter(([key]) => kept.includes(key)));
 }

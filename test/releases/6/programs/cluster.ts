@@ -1,4 +1,4 @@
-// Frozen from 3e779273 by test/releases/freeze.ts. If it fails, fix the package, not this file.
+// Frozen from 54189b71 by test/releases/freeze.ts. If it fails, fix the package, not this file.
 import * as kubernetes from "@pulumi/kubernetes";
 import { clusterFromConfig } from "../../../../components";
 

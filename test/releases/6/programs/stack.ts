@@ -1,4 +1,4 @@
-// Frozen from 3e779273 by test/releases/freeze.ts. If it fails, fix the package, not this file.
+// Frozen from 54189b71 by test/releases/freeze.ts. If it fails, fix the package, not this file.
 import { clusterFromConfig, type ClusterOutputs } from "../../../../components";
 
 // The SDK formats a stack trace for each of its promises. With V8's default of ten frames that takes a fifth of the program's time.
