@@ -1,8 +1,10 @@
 /** HTTPS to one API server. It goes through ssh, so it needs neither the VIP nor a route into the cluster's network. */
+import type { IncomingMessage } from "node:http";
 import { Agent, request } from "node:https";
 import { Duplex, PassThrough, Writable } from "node:stream";
-import { text } from "node:stream/consumers";
+import { buffer } from "node:stream/consumers";
 import { connect, type ConnectionOptions } from "node:tls";
+import { gunzipSync } from "node:zlib";
 import { parse } from "yaml";
 import { seenIn } from "../host/advisedError";
 import type { Remote } from "../host/remote";
@@ -15,6 +17,8 @@ const CONNECTIONS = 2;
 export interface Answer {
   readonly status: number;
   readonly body: string;
+  /** Seconds after which a busy server wants the request again. */
+  readonly retryAfter?: number;
 }
 
 /** An API server, and how to get to it. */
@@ -31,8 +35,9 @@ export interface ApiRoute {
 export class ApiConnection {
   private readonly agent = new Agent({ keepAlive: true, maxSockets: CONNECTIONS });
   private failure: unknown;
+  private answers = 0;
 
-  /** @param seconds after which a request without an answer fails */
+  /** @param seconds after which a request without an answer fails; its wait behind requests that are answered does not count */
   constructor(
     readonly route: ApiRoute,
     private readonly seconds: number,
@@ -43,28 +48,38 @@ export class ApiConnection {
     });
   }
 
-  /** @throws if there is no answer */
-  send(method: string, path: string, body?: object): Promise<Answer> {
+  /** @param accept the wanted form of the answer @throws if there is no answer */
+  send(method: string, path: string, body?: object, accept?: string): Promise<Answer> {
     const { address } = this.route;
     const json = body && JSON.stringify(body);
     const headers = {
       ...this.route.headers,
+      ...(accept !== undefined && { accept }),
+      "accept-encoding": "gzip",
       "user-agent": "ha-kubernetes",
       "content-type": method === "PATCH" ? "application/merge-patch+json" : "application/json",
       "content-length": Buffer.byteLength(json ?? ""),
     };
-    const signal = AbortSignal.timeout(this.seconds * 1000);
-    return new Promise((resolve, reject) => {
-      const fail = (error: unknown): void => {
-        const why = signal.aborted ? `no answer in ${this.seconds} s` : seenIn(this.failure ?? error);
-        reject(new Error(`the API server at ${address}: ${why}`));
+    let timer: NodeJS.Timeout | undefined;
+    return new Promise<Answer>((resolve, reject) => {
+      const giveUp = (why: string): void => reject(new Error(`the API server at ${address}: ${why}`));
+      const fail = (error: unknown): void => giveUp(seenIn(this.failure ?? error));
+      const sent = request({ agent: this.agent, host: address, method, path, headers }, (answer) => {
+        this.answers++;
+        read(answer).then(resolve, fail);
+      });
+      const startTimer = (): void => {
+        const { answers } = this;
+        clearTimeout(timer);
+        timer = setTimeout(() => {
+          if (!sent.socket && this.answers > answers) return startTimer();
+          giveUp(`no answer in ${this.seconds} s`);
+          sent.destroy();
+        }, this.seconds * 1000).unref();
       };
-      request({ agent: this.agent, host: address, method, path, headers, signal }, (answer) => {
-        text(answer).then((all) => resolve({ status: answer.statusCode ?? 0, body: all }), fail);
-      })
-        .on("error", fail)
-        .end(json);
-    });
+      startTimer();
+      sent.on("socket", startTimer).on("error", fail).end(json);
+    }).finally(() => clearTimeout(timer));
   }
 
   /** Ends all connections. */
@@ -73,6 +88,17 @@ export class ApiConnection {
     Object.assign(this.agent, { keepSocketAlive: () => false });
     this.agent.destroy();
   }
+}
+
+async function read(answer: IncomingMessage): Promise<Answer> {
+  const { statusCode = 0, headers } = answer;
+  const bytes = await buffer(answer);
+  const retryAfter = Number(headers["retry-after"]);
+  return {
+    status: statusCode,
+    body: (headers["content-encoding"] === "gzip" ? gunzipSync(bytes) : bytes).toString(),
+    ...(retryAfter > 0 && { retryAfter }),
+  };
 }
 
 /** The route from a control plane node to the API server at an address. @param kubeconfig that node's admin.conf, which stays in memory */

@@ -2,19 +2,36 @@
  * The one client of the Kubernetes API. It is not @kubernetes/client-node, which is an ES module for Node.js 22, while programs may be CommonJS
  * on Node.js 20.
  */
+import { setTimeout as sleep } from "node:timers/promises";
 import { retry } from "../host/retry";
 import type { Answer, ApiConnection } from "./apiConnection";
-import type { ApiObject } from "./objects";
+import type { ApiObject, Metadata } from "./objects";
 
 /** Objects in one answer. kubectl asks for as many. */
 const PAGE = 500;
+
+/** Seconds for which a request waits in all at a server that says it is busy, unless the client's patience is longer. */
+const BUSY_SECONDS = 30;
+
+/** Asks for a list without the content of its objects. */
+const ONLY_METADATA = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
+
+type Query = Readonly<Record<string, string>>;
+type Request = Parameters<ApiConnection["send"]>;
+
+/** The body of a refusal. */
+interface Status {
+  readonly message?: string;
+  readonly metadata?: { readonly continue?: string };
+  readonly details?: { readonly causes?: readonly { readonly reason?: string }[] };
+}
 
 /** The API has refused a request. */
 export class ApiError extends Error {
   readonly status: number;
 
   constructor({ status, body }: Answer) {
-    super(messageIn(body));
+    super(statusIn(body).message ?? body.slice(0, 300));
     this.status = status;
   }
 }
@@ -25,7 +42,7 @@ export class Kube {
 
   /**
    * @param connect finds an API server that is ready
-   * @param patience seconds for which a request is repeated while no server answers it
+   * @param patience seconds for which a request is repeated after its first failure, while no server answers it
    */
   constructor(
     private readonly connect: () => Promise<ApiConnection>,
@@ -39,26 +56,39 @@ export class Kube {
   }
 
   /** All objects of a collection; none if the API does not know their kind. */
-  async list<T>(path: string, query: Readonly<Record<string, string>> = {}): Promise<T[]> {
+  async list<T>(path: string, query: Query = {}): Promise<T[]> {
     const all: T[] = [];
     for await (const page of this.pages<T>(path, query)) all.push(...page);
     return all;
   }
 
   /** The same a page at a time, for collections of which the caller keeps little. */
-  async *pages<T>(path: string, query: Readonly<Record<string, string>> = {}): AsyncGenerator<T[]> {
+  async *pages<T>(path: string, query: Query = {}, accept?: string): AsyncGenerator<T[]> {
     let next = "";
     do {
       const search = new URLSearchParams({ ...query, limit: String(PAGE), continue: next }).toString();
-      const page = await this.get<{ items: T[]; metadata: { continue?: string } }>(`${path}?${search}`);
-      yield page?.items ?? [];
-      next = page?.metadata.continue ?? "";
+      const answer = await this.request("GET", `${path}?${search}`, undefined, accept);
+      if (answer.status === 404) return;
+      // A list expires after five minutes. The server then offers the rest of it as it is now.
+      next = answer.status === 410 ? (statusIn(answer.body).metadata?.continue ?? "") : "";
+      if (next !== "") continue;
+      const page = JSON.parse(bodyOf(answer)) as { items: T[] | null; metadata: { continue?: string } };
+      yield page.items ?? [];
+      next = page.metadata.continue ?? "";
     } while (next !== "");
+  }
+
+  /** The metadata of all objects of a collection, without a download of their content. */
+  async listMetadata(path: string): Promise<Metadata[]> {
+    const all: Metadata[] = [];
+    for await (const page of this.pages<ApiObject>(path, {}, ONLY_METADATA))
+      all.push(...page.map(({ metadata }) => metadata));
+    return all;
   }
 
   /** Creates an object. @throws an ApiError if it exists */
   async create(path: string, object: object): Promise<void> {
-    await this.request("POST", path, object);
+    bodyOf(await this.request("POST", path, object));
   }
 
   /** Merges fields into an object; false if it does not exist. */
@@ -94,37 +124,56 @@ export class Kube {
     this.connection = undefined;
   }
 
-  private async unlessMissing(method: string, path: string, body?: object): Promise<string | undefined> {
-    try {
-      return await this.request(method, path, body);
-    } catch (error) {
-      if (error instanceof ApiError && error.status === 404) return undefined;
-      throw error;
+  private async unlessMissing(...request: Request): Promise<string | undefined> {
+    const answer = await this.request(...request);
+    return answer.status === 404 ? undefined : bodyOf(answer);
+  }
+
+  private async request(...request: Request): Promise<Answer> {
+    const attempt = (): Promise<Answer> => this.attempt(request);
+    const end = Date.now() + Math.max(BUSY_SECONDS, this.patience) * 1000;
+    for (;;) {
+      const answer = await attempt().catch((error: unknown) => {
+        if (this.patience === 0) throw error;
+        return retry(this.patience, attempt);
+      });
+      const pauseMs = busySeconds(answer) * 1000;
+      if (pauseMs === 0 || Date.now() + pauseMs > end) return answer;
+      await sleep(pauseMs);
     }
   }
 
-  private async request(method: string, path: string, body?: object): Promise<string> {
-    const answer = await retry(this.patience, async () => {
-      const server = this.server();
-      try {
-        const got = await (await server).send(method, path, body);
-        // A webhook that is down, or a budget, gives a new object or an eviction such answers too.
-        if (method !== "POST" && (got.status >= 500 || got.status === 429)) throw new ApiError(got);
-        return got;
-      } catch (error) {
-        if (this.connection === server) this.close();
-        throw error;
-      }
-    });
-    if (answer.status >= 300) throw new ApiError(answer);
-    return answer.body;
+  /** @throws if the server is broken, so that the next attempt looks for another one */
+  private async attempt(request: Request): Promise<Answer> {
+    const server = this.server();
+    try {
+      const answer = await (await server).send(...request);
+      // A webhook that is down gives a new object such an answer too.
+      if (request[0] !== "POST" && answer.status >= 500) throw new ApiError(answer);
+      return answer;
+    } catch (error) {
+      if (this.connection === server) this.close();
+      throw error;
+    }
   }
 }
 
-function messageIn(body: string): string {
+/** Seconds for which a busy server asks to wait; 0 for any other answer. A disruption budget refuses an eviction with the same status. */
+function busySeconds({ status, body, retryAfter = 0 }: Answer): number {
+  if (status !== 429) return 0;
+  return statusIn(body).details?.causes?.some(({ reason }) => reason === "DisruptionBudget") ? 0 : retryAfter;
+}
+
+/** @throws an ApiError for a refusal */
+function bodyOf(answer: Answer): string {
+  if (answer.status >= 300) throw new ApiError(answer);
+  return answer.body;
+}
+
+function statusIn(body: string): Status {
   try {
-    return (JSON.parse(body) as { message?: string }).message ?? body.slice(0, 300);
+    return (JSON.parse(body) as Status | null) ?? {};
   } catch {
-    return body.slice(0, 300);
+    return {};
   }
 }

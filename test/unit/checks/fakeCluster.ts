@@ -98,7 +98,8 @@ export class FakeCluster implements Inspector, Clock {
   seconds = 0;
   readonly kubeconfig = "admin.conf";
   readonly kube = new Kube(() => {
-    const send: ApiConnection["send"] = (...request) => Promise.resolve(this.answer(...request));
+    const send: ApiConnection["send"] = (method, path, body) =>
+      Promise.resolve(this.answer(method, path, body));
     return Promise.resolve({ send, close: (): void => undefined } as ApiConnection);
   }, 0);
 

@@ -132,5 +132,21 @@ describe("the connection to an API server, through a real ssh server that forwar
       );
       kube.close();
     });
+
+    it("reads the names of Secrets without their content", async () => {
+      const path = "/api/v1/namespaces/default/secrets";
+      const server = await api.kube.server();
+      let received = "";
+      const send: ApiConnection["send"] = async (...request) => {
+        const answer = await server.send(...request);
+        received += answer.body;
+        return answer;
+      };
+      const kube = new Kube(() => Promise.resolve({ send } as ApiConnection), 0);
+      assert.deepEqual(await kube.listMetadata(path), []);
+      await api.kube.create(path, { metadata: { name: "one" }, data: { key: btoa("content") } });
+      assert.equal((await kube.listMetadata(path))[0]?.name, "one");
+      assert(!received.includes(btoa("content")));
+    });
   });
 });
