@@ -97,9 +97,23 @@ export function podsOn(node?: string): { fieldSelector: string } {
 
 /** Pods and disruption budgets. @param node only the pods of this one */
 export async function readWorkloads(kube: Kube, node?: string): Promise<Workloads> {
+  return { pods: await readPods(kube, { node }), budgets: await readBudgets(kube) };
+}
+
+/** The pods that have a node and have not ended; by default of all namespaces and nodes. */
+export async function readPods(
+  kube: Kube,
+  { namespace, node }: { namespace?: string; node?: string } = {},
+): Promise<Pod[]> {
+  const path = namespace === undefined ? "/api/v1/pods" : `/api/v1/namespaces/${namespace}/pods`;
   const pods: Pod[] = [];
-  for await (const page of kube.pages<PodObject>("/api/v1/pods", podsOn(node))) pods.push(...page.map(podOf));
-  return { pods, budgets: await kube.list<Budget>("/apis/policy/v1/poddisruptionbudgets") };
+  for await (const page of kube.pages<PodObject>(path, podsOn(node))) pods.push(...page.map(podOf));
+  return pods;
+}
+
+/** All disruption budgets. */
+export function readBudgets(kube: Kube): Promise<Budget[]> {
+  return kube.list<Budget>("/apis/policy/v1/poddisruptionbudgets");
 }
 
 /** What the planner reads of a pod. */

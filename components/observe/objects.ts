@@ -28,6 +28,8 @@ export interface Metadata {
   readonly generation?: number;
   readonly creationTimestamp?: string;
   readonly deletionTimestamp?: string;
+  readonly deletionGracePeriodSeconds?: number;
+  readonly finalizers?: readonly string[];
   readonly resourceVersion?: string;
   readonly ownerReferences?: readonly {
     readonly kind: string;
@@ -78,7 +80,11 @@ export interface PodSpec {
   readonly automountServiceAccountToken?: boolean;
   readonly nodeSelector?: Labels;
   readonly tolerations?: readonly (Partial<Taint> & { readonly operator?: string })[];
-  readonly volumes?: readonly { readonly name: string }[];
+  readonly volumes?: readonly {
+    readonly name: string;
+    readonly persistentVolumeClaim?: { readonly claimName: string };
+    readonly ephemeral?: object;
+  }[];
   readonly containers?: readonly { readonly image: string }[];
   readonly initContainers?: readonly { readonly image: string }[];
   readonly affinity?: {
@@ -201,6 +207,16 @@ export function conditionOf(
 /** Whether a pod or a node is Ready. */
 export function isReady(object: PodObject | NodeObject): boolean {
   return conditionOf(object, "Ready") === "True";
+}
+
+/** Whether a pod was deleted or evicted. */
+export function isEnding({ metadata }: PodObject): boolean {
+  return metadata.deletionTimestamp !== undefined;
+}
+
+/** Whether a pod's containers have stopped for good. */
+export function hasEnded({ status }: PodObject): boolean {
+  return status?.phase === "Succeeded" || status?.phase === "Failed";
 }
 
 /** The names of the nodes that are not Ready. */

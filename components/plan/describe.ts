@@ -3,6 +3,7 @@ import type { Observation } from "../observe/observation";
 import { firstOf } from "../spec/lists";
 import { quorum } from "../spec/quorum";
 import { plural } from "../spec/rules";
+import { SINGLE_REPLICAS, singleReplicas } from "./evictions";
 import { remainingBalancers, votesOf } from "./hostRefusals";
 import { downIn, type MemberPlan, type Voter } from "./members";
 import { nameOf } from "./membership";
@@ -41,6 +42,7 @@ export function describePlan(made: Plan): string[] {
       "Disruption budgets that allow no eviction now",
       seen.workloads ? closedBudgets(seen.workloads, drainedBy(made)) : [],
     ),
+    ...line(SINGLE_REPLICAS, singleReplicas(seen.workloads?.pods ?? [], drainedBy(made))),
     ...claims("Claims that are deleted with their volumes; their pods start empty", fates, "deleted"),
     ...claims(
       "Claims that stay bound to a lost host, until you delete them (docs/operations/storage.md#when-a-node-leaves)",

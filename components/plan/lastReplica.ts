@@ -7,7 +7,9 @@
 import type { Replicas } from "../observe/backends";
 import {
   conditionOf,
+  hasEnded,
   idOf,
+  isEnding,
   isReady,
   selects,
   tolerates,
@@ -71,11 +73,8 @@ export function firstRisk(
   for (const need of needsOf(all)) {
     const { id, neededBy, namespace, selector } = need;
     const every = all.pods.filter(
-      ({ metadata, status }) =>
-        metadata.namespace === namespace &&
-        status?.phase !== "Succeeded" &&
-        status?.phase !== "Failed" &&
-        selects(selector, metadata.labels),
+      (pod) =>
+        pod.metadata.namespace === namespace && !hasEnded(pod) && selects(selector, pod.metadata.labels),
     );
     const pods = every.filter((pod) => !isEnding(pod));
     if (pods.some((pod) => isReady(pod) && isElsewhere(pod))) continue;
@@ -263,10 +262,6 @@ function fits({ spec }: PodObject, node: NodeObject): boolean {
 function isOn(nodes: readonly NodeObject[]): (pod: PodObject) => boolean {
   const names = new Set(nodes.map(({ metadata }) => metadata.name));
   return ({ spec }) => names.has(spec.nodeName ?? "");
-}
-
-function isEnding({ metadata }: PodObject): boolean {
-  return metadata.deletionTimestamp !== undefined;
 }
 
 function isMovable({ metadata: { ownerReferences = [] } }: PodObject): boolean {

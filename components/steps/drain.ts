@@ -1,37 +1,25 @@
 /** Moves the pods of cordoned nodes to other nodes. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { AdvisedError, seenIn } from "../host/advisedError";
-import { until } from "../host/retry";
-import { podOf, podsOn, readNode, readWorkloads } from "../observe/apiObjects";
+import { seenIn } from "../host/advisedError";
+import { podOf, podsOn } from "../observe/apiObjects";
 import { readBackends, readReplicas, type Backend } from "../observe/backends";
 import { ApiError, type Kube } from "../observe/kube";
-import { idOf, type Metadata, type PodObject } from "../observe/objects";
-import { firstRisk, MAY_STOP, type Risk } from "../plan/lastReplica";
-import { closedBudgets, isUnmanaged, moves } from "../plan/pods";
+import { idOf, type PodObject } from "../observe/objects";
+import { firstRisk, type Risk } from "../plan/lastReplica";
+import { isUnmanaged, moves } from "../plan/pods";
+import { evict, PAUSE_MS, refusal, toAcceptOutage, waitReporter, type Drain } from "./drainJob";
+import { awaitDetachment, evictPods, reporting } from "./evictPods";
 
-/** A drain of one or more nodes. */
-export interface Drain {
-  readonly nodes: readonly string[];
-  /** For errors: what is done to the nodes, such as "rebooted", and the command to run again. */
-  readonly purpose: string;
-  readonly command: string;
-  /** Seconds for all pods to end. Most need less than a minute; a budget that allows no eviction needs an operator. */
-  readonly seconds: number;
-  /** Seconds to wait while no replica is on its way. The node of the step before may have come back only a moment ago. */
-  readonly replicaSeconds: number;
-}
-
-/** Milliseconds between two looks. */
-const PAUSE_MS = 1000;
+export type { Drain };
 
 /**
  * Drains the nodes, but stops before the last ready replica of anything that the cluster needs. A node whose kubelet stops reporting is left as
  * it is: its pods have ended, or the reboot ends them.
  */
 export async function drain(kube: Kube, job: Drain): Promise<void> {
-  for (const node of job.nodes) {
+  for (const node of await reporting(kube, job.nodes)) {
     const lone = (await movingPods(kube, node)).map(podOf).filter(isUnmanaged).map(idOf);
-    if (lone.length > 0 && !(await isSilent(kube, node)))
+    if (lone.length > 0)
       throw refusal(
         job,
         node,
@@ -42,8 +30,8 @@ export async function drain(kube: Kube, job: Drain): Promise<void> {
   }
   const backends = await readBackends(kube, true);
   await keepLastReplicas(kube, job, backends);
-  const results = await Promise.allSettled(job.nodes.map((node) => evictPods(kube, job, node)));
-  for (const result of results) if (result.status === "rejected") throw result.reason;
+  await evictPods(kube, job);
+  await awaitDetachment(kube, job);
   // Again for the pods that a drain leaves, such as a DaemonSet's: the replicas on other nodes may have failed meanwhile.
   await keepLastReplicas(kube, job, backends);
 }
@@ -53,35 +41,10 @@ export async function movingPods(kube: Kube, node: string): Promise<PodObject[]>
   return (await kube.list<PodObject>("/api/v1/pods", podsOn(node))).filter((pod) => moves(podOf(pod)));
 }
 
-/** Only the pods that are there at first count: one that tolerates the cordon may come back. */
-async function evictPods(kube: Kube, job: Drain, node: string): Promise<void> {
-  let left = await movingPods(kube, node);
-  const first = new Set(left.map(({ metadata }) => metadata.uid));
-  let said: string | undefined;
-  const isEmpty = async (): Promise<boolean> => {
-    left = (await movingPods(kube, node)).filter(({ metadata }) => first.has(metadata.uid));
-    // A host that has just died counts as Ready for another 50 s.
-    if (left.length === 0 || (await isSilent(kube, node))) return true;
-    const running = left.filter((pod) => podOf(pod).ending !== true && podOf(pod).owner !== undefined);
-    said = (await Promise.all(running.map(({ metadata }) => evict(kube, metadata)))).find(Boolean);
-    return false;
-  };
-  if (await until(job.seconds, isEmpty, PAUSE_MS)) return;
-  const budgets = closedBudgets(await readWorkloads(kube, node), [node]);
-  const pods = left.slice(0, 5).map(({ metadata }) => idOf(metadata));
-  const why = budgets.length > 0 ? `these disruption budgets allow no eviction: ${budgets.join(", ")}` : said;
-  throw refusal(
-    job,
-    node,
-    `after ${job.seconds} s it still has the pods ${pods.join(" ")}${why === undefined ? "" : `; ${why}`}`,
-    "too few replicas are ready elsewhere, or a pod takes long to end",
-    "kubectl get pdb,pods -A -o wide; when these pods may go:",
-  );
-}
-
 /** Returns when everything that the cluster needs and these nodes serve has a ready pod on another node. It moves one last pod at a time. */
 async function keepLastReplicas(kube: Kube, job: Drain, backends: readonly Backend[]): Promise<void> {
   const moved: string[] = [];
+  const waits = waitReporter(job);
   let [end, progress, current] = [Date.now() + job.seconds * 1000, Date.now(), ""];
   for (;;) {
     const risk = firstRisk(await readReplicas(kube, backends), job.nodes, moved);
@@ -92,7 +55,7 @@ async function keepLastReplicas(kube: Kube, job: Drain, backends: readonly Backe
     }
     let said = risk.successor && (await whyNotAdmitted(kube, risk.successor));
     if (risk.evict.length > 0 && said === undefined) {
-      for (const name of risk.evict) said ??= await evict(kube, { namespace: risk.namespace, name });
+      for (const name of risk.evict) said ??= await evict(kube, job, { namespace: risk.namespace, name });
       // A disruption budget has all the time of the drain.
       progress = Date.now();
       if (said === undefined) {
@@ -103,19 +66,8 @@ async function keepLastReplicas(kube: Kube, job: Drain, backends: readonly Backe
     } else if (risk.evict.length === 0 && risk.coming) progress = Date.now();
     if (Date.now() >= end || Date.now() - progress > job.replicaSeconds * 1000)
       throw replicaRefusal(job, risk, said);
+    waits(`${risk.id} has no ready pod on another node: ${said ?? risk.why}`);
     await sleep(PAUSE_MS);
-  }
-}
-
-/** Asks for a pod's eviction; returns why it is refused. */
-async function evict(kube: Kube, { namespace, name }: Metadata): Promise<string | undefined> {
-  try {
-    const eviction = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name } };
-    await kube.create(`/api/v1/namespaces/${namespace}/pods/${name}/eviction`, eviction);
-    return undefined;
-  } catch (error) {
-    if (!(error instanceof ApiError)) throw error;
-    return error.status === 404 ? undefined : `${name} can't be evicted: ${error.message}`;
   }
 }
 
@@ -168,16 +120,11 @@ function quotaIsOnlyFull(message: string): boolean {
   return found !== null && amounts(found[1]).every((used, i) => used <= (amounts(found[2])[i] ?? 0));
 }
 
-async function isSilent(kube: Kube, node: string): Promise<boolean> {
-  return ((await readNode(kube, node))?.state ?? "silent") === "silent";
-}
-
 function replicaRefusal(
   job: Drain,
   { id, neededBy, namespace, pod, why }: Risk,
   said: string | undefined,
 ): Error {
-  const kubectl = `kubectl -n ${namespace}`;
   return refusal(
     job,
     job.nodes.join(" "),
@@ -185,21 +132,7 @@ function replicaRefusal(
       ? `the evicted pod of ${id}, which ${neededBy} needs, has no ready successor`
       : `${pod} is the last ready pod of ${id}, which ${neededBy} needs`,
     (said ?? why).replaceAll(/\s+/g, " ").slice(0, 600).replace(/\.$/, ""),
-    `${kubectl} get pods,replicasets -o wide; repair that, or let a second replica run on another node; then`,
-    pod === undefined ? "" : `. To accept the outage: ${kubectl} annotate pod ${pod} ${MAY_STOP}=true`,
+    `kubectl -n ${namespace} get pods,replicasets -o wide; repair that, or let a second replica run on another node; then`,
+    pod === undefined ? "" : toAcceptOutage({ namespace, name: pod }),
   );
-}
-
-function refusal(
-  { purpose, command }: Drain,
-  node: string,
-  seen: string,
-  cause: string,
-  before: string,
-  after = "",
-): Error {
-  return new AdvisedError({
-    seen: `${node} was not ${purpose}: ${seen}. Likely cause: ${cause}`,
-    next: `${before} ${command} again${after}.`,
-  });
 }

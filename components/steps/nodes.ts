@@ -15,6 +15,7 @@ import { conditionOf, tolerates, type NodeObject, type PodObject } from "../obse
 import type { VolumeFate } from "../plan/volumes";
 import { CORDONED_ANNOTATION, REMOVED_ANNOTATION } from "../spec/wellKnown";
 import { NotReleasedError } from "./cluster";
+import { readAttachments } from "../observe/attachments";
 import { movingPods } from "./drain";
 
 /** Multiplies seconds by the config's `timeoutFactor`. */
@@ -76,10 +77,7 @@ export async function release(kube: Kube, name: string, scale: Scale): Promise<v
   }));
   const stays = ({ spec }: PodObject): boolean => tolerates(spec, OUT_OF_SERVICE);
   const isEmpty = async (): Promise<boolean> =>
-    (await movingPods(kube, name)).every(stays) &&
-    (await kube.list<{ spec: { nodeName: string } }>("/apis/storage.k8s.io/v1/volumeattachments")).every(
-      ({ spec }) => spec.nodeName !== name,
-    );
+    (await movingPods(kube, name)).every(stays) && (await readAttachments(kube, [name])).length === 0;
   if (!(await until(scale(180), isEmpty, 1000)))
     throw new NotReleasedError(
       `the dead host ${name} still has pods or attached volumes. Likely cause: the controller-manager or the driver of a volume does not run. Next: ha health`,

@@ -50,6 +50,8 @@ export class Operations<H extends Hosts = Hosts> extends RunningCluster<H> imple
           command: run.command,
           seconds: run.drainSeconds ?? 300,
           replicaSeconds: scale(60),
+          say: (line) => run.progress.say(line),
+          warn: run.warn,
         });
       case "deleteClaims":
         for (const claim of operation.claims) await nodes.deleteClaim(kube, claim);

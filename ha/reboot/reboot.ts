@@ -2,6 +2,8 @@ import type { Command } from "commander";
 import { messageOf } from "../shared/errors";
 import { runOf, withHosts, withLock, type Hosts } from "../shared/hosts";
 import { namesOf } from "../../components/observe/hosts";
+import { RunningCluster } from "../../components/observe/runningCluster";
+import { SINGLE_REPLICAS, singleReplicas } from "../../components/plan/evictions";
 import { rebootStep } from "../../components/plan/upkeep";
 import { awaitAnswer } from "../../components/steps/reboot";
 import { passGate, runSteps } from "../../components/steps/run";
@@ -32,6 +34,7 @@ Examples:
       await withHosts(stack, async (hosts, progress) => {
         const chosen = named(names, hosts);
         process.exitCode = 2;
+        await nameSingleReplicas(chosen, hosts, progress);
         if (await (dryRun ? dryRunOf : rebootAll)(chosen, hosts, progress)) process.exitCode = 0;
       });
     });
@@ -45,6 +48,24 @@ export function named(names: readonly string[], { all }: Hosts): Remote[] {
     const known = all.map(({ host }) => host.name).join(", ");
     throw new Error(`the cluster has no host ${name}; nothing was rebooted. Its hosts: ${known}`);
   });
+}
+
+/** Says which workloads the drains will interrupt. It does not wait for the API, as a reboot may be what repairs that. */
+async function nameSingleReplicas(
+  chosen: readonly Remote[],
+  hosts: Hosts,
+  progress: Progress,
+): Promise<void> {
+  const drained = chosen.flatMap(({ host }) => rebootStep(host, hosts.access).drain ?? []);
+  if (drained.length === 0) return;
+  const cluster = new RunningCluster(hosts, { patience: 0, deadline: 60 });
+  const { workloads, problem } = await progress.stage("look at the pods", () =>
+    cluster.observe(["workloads"]),
+  );
+  cluster.kube.close();
+  const single = singleReplicas(workloads?.pods ?? [], drained);
+  if (problem !== undefined) progress.say(`the pods can't be read: ${problem}`);
+  if (single.length > 0) progress.say(`${SINGLE_REPLICAS}: ${single.join(", ")}`);
 }
 
 /** Prints what would be done; returns whether all hosts could reboot now. */
