@@ -1,9 +1,6 @@
 import { stringify } from "yaml";
 import type { Role } from "../../components";
 
-/** Network interface of the lab's hosts; the package detects it on each host. */
-export const INTERFACE = "host0";
-
 /** Settings of the kubelet for lab hosts, which have cgroup v1 and an overlay as their root; the package detects both on each host. */
 export const LAB_KUBELET_CONFIG = stringify({
   apiVersion: "kubelet.config.k8s.io/v1beta1",
@@ -53,6 +50,8 @@ export const HOST_FILES: Record<"node" | Role, Record<string, string>> = {
     "firewall.nft": "etc/ha-kubernetes/firewall.nft",
     "firewall.service": "etc/systemd/system/ha-kubernetes-firewall.service",
     "tmpfiles.conf": "etc/tmpfiles.d/ha-kubernetes.conf",
+    "interface.conf.d": "etc/systemd/system/keepalived.service.d/ha-kubernetes-interface.conf",
+    "interface.sh": "etc/keepalived/api-interface",
     "live.sh": "etc/keepalived/api-live",
     "notify.sh": "etc/keepalived/api-notify",
   },
@@ -60,7 +59,7 @@ export const HOST_FILES: Record<"node" | Role, Record<string, string>> = {
 
 /** Mode of a file on a host: programs can be run by all users, a few files can be read by all, the others by root alone. */
 export function modeOf(path: string): number {
-  if (/\/(sbin\/|api-(live|notify)$)/.test(path)) return 0o755;
+  if (/\/(sbin\/|api-(interface|live|notify)$)/.test(path)) return 0o755;
   // Files that are read by etcd's user, systemd or Keepalived.
   return /^etc\/(etcd|systemd|sysctl.d|containerd|tmpfiles.d|keepalived\/keepalived.conf)/.test(path)
     ? 0o644

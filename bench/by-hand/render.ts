@@ -7,7 +7,7 @@ import { nodeLabels } from "../../components/resources/node/labels";
 import { BUNDLE_SERVER, type Lab } from "../../lab/lab";
 import { record, type Run } from "../../test/component/support/engine";
 import { artifacts, byRole, inventory, sshConfig } from "./inventory";
-import { HOST_FILES, INTERFACE, LAB_KUBELET_CONFIG, modeOf } from "./hostFiles";
+import { HOST_FILES, LAB_KUBELET_CONFIG, modeOf } from "./hostFiles";
 
 /** Writes the folder that by-hand.sh reads: a tree of config files for each host, without any key, the inventory and the config of ssh. */
 export async function renderByHand(lab: Lab, bundle: string, folder: string): Promise<void> {
@@ -28,7 +28,6 @@ export async function renderByHand(lab: Lab, bundle: string, folder: string): Pr
         address: host.address,
         labels: nodeLabels(host),
         restrict_oom: "true",
-        interface: INTERFACE,
         priority: String(vrrpPriority(index)),
         rise: String(checksBeforeVip(index)),
         initial_cluster: hosts.map((member) => `${member.name}=https://${member.address}:2380`).join(","),
