@@ -63,6 +63,27 @@ describe("api-live", () => {
     it(`ends with ${code} for ${title}`, async () => assert.equal(await live(servers), code));
   }
 
+  const peers: [string, string, boolean][] = [
+    ["are silent", "DOWN,1,* L4TOUT,,,9", true],
+    ["have no route", "DOWN,1,L4CON,No route to host,,9", true],
+    ["have a route that drops packets", "DOWN,1,SOCKERR,,,9", true],
+    ["refuse connections", "DOWN,1,L4CON,Connection refused,,9", false],
+  ];
+  for (const [title, peer, cutOff] of peers)
+    it(`${cutOff ? "gives up" : "keeps"} the VIP for a server that is not ready while two others ${title}`, async () => {
+      const beside = (own: string) => live([own, peer, peer].map((state, i) => `apiservers,m${i},${state}`));
+      for (const own of ["UP 3/4,1,L7TOUT,,,9", "UP 2/4,1,L7STS,,,9", "DOWN,1,L7TOUT,,,9"])
+        assert.equal(await beside(own), cutOff ? 1 : 0, own);
+      for (const own of ["UP,1,L7OK,,,9", "DOWN,1,L6TOUT,,,9"]) assert.equal(await beside(own), 0, own);
+    });
+
+  it("keeps the VIP for overloaded servers while a minority is silent", async () => {
+    assert.equal(
+      await live(["L4TOUT", "L7TOUT", "L7TOUT"].map((check) => `apiservers,m,DOWN,1,${check},,,9`)),
+      0,
+    );
+  });
+
   it("waits for HAProxy's first checks after a reload, so that the VIP stays", async () => {
     assert.equal(await live(["apiservers,a,UP,1,INI,,"], ["apiservers,a,UP,1,L7OK,,"]), 0);
   });

@@ -2,7 +2,11 @@ import { execFileSync, spawn, type ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { haproxyConfig, LB_PATHS } from "../../../components/resources/loadbalancer/haproxy";
+import {
+  haproxyConfig,
+  LB_PATHS,
+  type HaproxyArgs,
+} from "../../../components/resources/loadbalancer/haproxy";
 import { keepalivedConfig, KEEPALIVED_PATHS } from "../../../components/resources/loadbalancer/keepalived";
 import { INTERFACE_DROP_IN } from "../../../components/resources/loadbalancer/units";
 import { serverCertificate, testCa } from "./certificates";
@@ -49,6 +53,14 @@ class Namespace {
   }
 }
 
+/** Starts an API server. While the file /run/no-quorum exists it takes connections, but answers nothing. */
+function serveApi(namespace: Namespace, address: string, pem: string): void {
+  namespace.run("cat >/run/server.pem", pem);
+  namespace.run("cat >/run/ready", READY);
+  namespace.run(`socat OPENSSL-LISTEN:6443,bind=${address},fork,reuseaddr,cert=/run/server.pem,verify=0 \
+    SYSTEM:'read -r _; test -e /run/no-quorum && exec sleep 5; cat /run/ready' >/run/api.log 2>&1 &`);
+}
+
 /** A layer-2 network without connection to this machine's, with an API server. */
 export class VrrpNetwork {
   private readonly hosts: VrrpHost[] = [];
@@ -56,6 +68,7 @@ export class VrrpNetwork {
   private constructor(
     private readonly bridge: Namespace,
     private readonly caPem: string,
+    private readonly serverPem: string,
   ) {}
 
   static async create(): Promise<VrrpNetwork> {
@@ -70,14 +83,12 @@ export class VrrpNetwork {
       ip link add bridge address 02:00:00:00:00:01 type bridge
       ip address add ${MASTER!.address}/24 dev bridge
       ip link set bridge up
-      mount -t tmpfs none /run
-      cat >/run/server.pem`,
-      certPem + keyPem,
+      # As a router does, the client keeps the MAC address of the VIP until it hears of another one.
+      echo 3600 >/proc/sys/net/ipv4/neigh/bridge/delay_first_probe_time
+      mount -t tmpfs none /run`,
     );
-    bridge.run("cat >/run/ready", READY);
-    bridge.run(`
-      socat OPENSSL-LISTEN:6443,fork,reuseaddr,cert=/run/server.pem,verify=0 SYSTEM:'read -r _; cat /run/ready' >/run/log 2>&1 &`);
-    return new VrrpNetwork(bridge, ca.certPem);
+    serveApi(bridge, MASTER!.address, certPem + keyPem);
+    return new VrrpNetwork(bridge, ca.certPem, certPem + keyPem);
   }
 
   /** Starts a client that waits for data from the VIP, as a watch does, and ends with its connection. */
@@ -85,8 +96,23 @@ export class VrrpNetwork {
     return this.bridge.spawn("socat", "-u", `TCP:${VIP}:${PORT}`, "-");
   }
 
-  /** Adds a load balancer, on which nothing runs yet. */
-  async host(name: string, address: string): Promise<VrrpHost> {
+  /** Whether a client gets an answer at the VIP within a second. */
+  answers(): boolean {
+    const curl = `curl -sk --noproxy '*' --max-time 1 https://${VIP}:${PORT}/readyz || true`;
+    return this.bridge.run(curl) === "ok";
+  }
+
+  /** Adds hosts that each have a load balancer and an API server. */
+  async compact(addresses: readonly string[]): Promise<VrrpHost[]> {
+    const masters = addresses.map((address, i) => ({ name: `m${i + 1}`, address }));
+    const made: VrrpHost[] = [];
+    for (const { name, address } of masters) made.push(await this.host(name, address, masters));
+    for (const { namespace, address } of made) serveApi(namespace, address, this.serverPem);
+    return made;
+  }
+
+  /** Adds a load balancer, on which nothing runs yet. @param masters its API servers, if it has one itself */
+  async host(name: string, address: string, masters?: HaproxyArgs["masters"]): Promise<VrrpHost> {
     const namespace = await Namespace.create("--net", "--mount");
     // Another namespace of processes would not know the host's process.
     this.bridge.run(
@@ -94,7 +120,7 @@ export class VrrpNetwork {
       "",
       "--net",
     );
-    const host = new VrrpHost(name, address, namespace, this.caPem);
+    const host = new VrrpHost(name, address, namespace, this.caPem, masters);
     this.hosts.push(host);
     return host;
   }
@@ -116,6 +142,7 @@ export class VrrpHost {
     readonly address: string,
     readonly namespace: Namespace,
     caPem: string,
+    masters?: HaproxyArgs["masters"],
   ) {
     namespace.run(`
       ip link set lo up
@@ -134,7 +161,13 @@ export class VrrpHost {
     // No systemd runs here.
     this.write("/run/ha-kubernetes/systemctl", "#!/bin/sh\nkill -HUP $(cat /run/keepalived.pid)\n", "0755");
     this.write(LB_PATHS.ca, caPem);
-    const config = haproxyConfig({ masters: [MASTER!], dnsName, vip: VIP, port: PORT })
+    const config = haproxyConfig({
+      masters: masters ?? [MASTER!],
+      vipOnly: masters !== undefined,
+      dnsName,
+      vip: VIP,
+      port: PORT,
+    })
       .replaceAll("@address@", address)
       .replace("@stats_hash@", "x")
       .replaceAll(/^ {2}(chroot|user|group) .*\n/gm, "");
