@@ -17,6 +17,7 @@ import type { Key } from "../spec/rotation";
 import { timeoutOf } from "../spec/timeoutFactor";
 import type { Operation, Run } from "./cluster";
 import { Operations } from "./operations";
+import { backupsInProgress } from "./stalledBackups";
 import type { KeyCluster } from "./rotation";
 
 /** Directory in memory that has the new keys while a phase runs; rotation.sh has the same path. */
@@ -132,6 +133,10 @@ export class KeyOperations extends Operations implements KeyCluster {
   /** As `kubectl rollout restart` does, but only once for each key. */
   private async restartAddOns(key: Parameters<typeof addOnsOf>[1], { warn }: Run): Promise<void> {
     const annotations = { [restartedFor(key)]: this.keys.ids[key] };
+    for (const name of key === "clusterCa" ? await backupsInProgress(this.kube) : [])
+      warn?.(
+        `Velero restarts, which fails the running backup ${name}. Next: start another backup after this run`,
+      );
     for (const { path } of await addOnsOf(this.kube, key))
       await this.kube.patch(path, { spec: { template: { metadata: { annotations } } } });
     let late: Workload[] = [];
@@ -146,12 +151,9 @@ export class KeyOperations extends Operations implements KeyCluster {
   /** The API server stores an object that it has read with another key even if nothing in it changes. */
   private async rewriteSecrets({ progress }: Run): Promise<void> {
     let count = 0;
-    const paths: string[] = [];
-    // All names first, as a list's next page expires after five minutes.
-    for await (const page of this.kube.pages<WithData>("/api/v1/secrets"))
-      paths.push(
-        ...page.map(({ metadata }) => `/api/v1/namespaces/${metadata.namespace}/secrets/${metadata.name}`),
-      );
+    const paths = (await this.kube.listMetadata("/api/v1/secrets")).map(
+      ({ namespace, name }) => `/api/v1/namespaces/${namespace}/secrets/${name}`,
+    );
     const rewrite = async (path: string): Promise<void> => {
       await this.kube.patch(path, {}).catch((error: unknown) => {
         throw new AdvisedError({

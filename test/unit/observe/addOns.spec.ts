@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { retry } from "../../../components/host/retry";
 import { readCalico, readChangingNamespaces, readOtherCephVolumes } from "../../../components/observe/addOns";
 import { backendsDown } from "../../../components/observe/backends";
+import { addOnsOf } from "../../../components/observe/keysInCluster";
 import { cephRefusals, namespaceRefusals } from "../../../components/plan/addOns";
 import { ApiServer } from "../node/apiServer";
 
@@ -151,5 +152,18 @@ describe("the preview's look at a real API server", () => {
       (await backendsDown(api.kube)).join("\n"),
       /^webhook unready\.example.*fail\nwebhook optional\.example.*skipped\nAPIService v1\.example\.com.*gone\/things.*fail$/,
     );
+  });
+
+  it("finds MetalLB among the add-ons that restart for a new CA", async () => {
+    const labels = { app: "speaker" };
+    await api.kube.apply("/api/v1/namespaces", { metadata: { name: "metallb-system" } });
+    await api.kube.create("/apis/apps/v1/namespaces/metallb-system/daemonsets", {
+      metadata: { name: "speaker" },
+      spec: {
+        selector: { matchLabels: labels },
+        template: { metadata: { labels }, spec: { containers: [{ name: "pod", image: "pod" }] } },
+      },
+    });
+    assert((await addOnsOf(api.kube, "clusterCa")).some(({ metadata }) => metadata.name === "speaker"));
   });
 });
