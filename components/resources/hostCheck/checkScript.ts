@@ -27,7 +27,11 @@ export function hostCheckCommand(cluster: ClusterSpec, host: HostSpec): { comman
   const parameters = {
     host: host.name,
     address: host.address,
-    ...(isNode && { monitored: String(cluster.monitoring.enabled), ports: ports.join(" ") }),
+    ...(isNode && {
+      cni: cluster.network.cni,
+      monitored: String(cluster.monitoring.enabled),
+      ports: ports.join(" "),
+    }),
   };
   const words = Object.entries(parameters).map(([key, value]) => `${key}=${shellQuote(value)}`);
   const { variables, shell } = preflightOf(cluster, host);

@@ -72,6 +72,21 @@ describe("the check of a host", () => {
     assert.deepEqual(host.calls("swapoff"), []);
   });
 
+  it("refuses a CPU below x86-64-v2, but only with Calico", async () => {
+    host.write("/var/cpuinfo", "flags\t\t: fpu sse sse2 pni cx16 lahf_lm\n");
+    host.fake("ip", `echo '2: eth0 inet ${worker.address}/24'`);
+    const problemsWith = async (cni: string) => {
+      const { command, input } = hostCheckCommand(parseCluster(goodConfig({ network: { cni } })), worker);
+      const { stdout } = await host.inside(
+        ["bash", "-ec", `mount --bind /var/cpuinfo /proc/cpuinfo; ${command}`],
+        input,
+      );
+      return readReport(worker.name, [stdout], Date.now() / 1000).problems;
+    };
+    assertProblems(await problemsWith("calico"), [/lacks popcnt sse4_1 sse4_2 ssse3 .*CPU type/]);
+    assertProblems(await problemsWith("kube-router"), []);
+  });
+
   it("names what a load balancer's HAProxy serves", async () => {
     host.fake("systemctl", `[[ $* = show*haproxy ]] && printf 'Id=haproxy.service\\nActiveState=active\\n'`);
     host.fake("ss", listens(80, "haproxy"));

@@ -55,6 +55,13 @@ describe("the wipe of a node's pod network", () => {
     assert.deepEqual(await wipe("calico", routes), FOREIGN_ROUTES);
   });
 
+  it("removes both of Felix's tables of nftables", async () => {
+    host.fake("nft");
+    await wipe("calico", []);
+    for (const table of ["ip calico", "arp calico-arp"])
+      assert(host.calls("nft").join("\n").includes(`delete table ${table}`), table);
+  });
+
   it("removes Calico's mount, logs and state, and nothing of what is mounted", async () => {
     const mount = "mkdir -p /run/calico/cgroup; mount --bind /var/cgroups /run/calico/cgroup";
     assert.deepEqual(await wipe("calico", [], `${mount}; ${mount}`), FOREIGN_ROUTES);

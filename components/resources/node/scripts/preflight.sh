@@ -8,6 +8,7 @@ node_preflight() {
   preflight_address
   preflight_clock "$(first_artifact_url)"
   preflight_swap
+  [ "${param[cni]:-}" != calico ] || preflight_calico_cpu
   preflight_resolver
   preflight_services containerd docker docker.socket crio kubelet k3s k3s-agent rke2-server rke2-agent k0scontroller k0sworker \
     snap.microk8s.daemon-kubelite
@@ -32,6 +33,19 @@ node_preflight() {
 master_preflight() {
   node_preflight 6443 10257 10259
   [ -n "$ETCD_ENDPOINTS" ] || preflight_etcd
+}
+
+# preflight_calico_cpu: the CPU has the level x86-64-v2, for which Calico's images are compiled.
+preflight_calico_cpu() {
+  local flags flag missing=()
+  [ "$(uname -m)" = x86_64 ] || return 0
+  flags=$(grep -m1 '^flags' /proc/cpuinfo) || return 0
+  for flag in cx16 lahf_lm popcnt sse4_1 sse4_2 ssse3; do
+    [[ "$flags " = *" $flag "* ]] || missing+=("$flag")
+  done
+  [ "${#missing[@]}" -eq 0 ] || problem "the CPU lacks ${missing[*]} of the level x86-64-v2, which Calico needs" \
+    "the host is a virtual machine with a CPU type such as kvm64 or qemu64" \
+    "give it the CPU type host or x86-64-v2, then switch it off and on"
 }
 
 # preflight_swap: swap is off, or can be switched off. A container has the swap of its machine.

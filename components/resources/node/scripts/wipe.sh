@@ -137,6 +137,7 @@ wipe_calico() {
   # The kernel's IP-in-IP device can't be deleted.
   ip address flush dev tunl0 to "$(built_with network.podCidr)" 2>/dev/null || true
   nft delete table ip calico 2>/dev/null || true
+  nft delete table arp calico-arp 2>/dev/null || true
   # The host's own cgroups are mounted there, maybe several times, and `rm` must not descend into them.
   while umount -l /run/calico/cgroup 2>/dev/null; do :; done
   rm -rf --one-file-system /run/calico /var/lib/calico /var/log/calico
