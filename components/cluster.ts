@@ -58,6 +58,7 @@ export class HaCluster extends pulumi.ComponentResource {
         kubeconfig: pki.kubeconfig,
         clusterIdentifier: pki.clusterId,
         enableConfigMapMutable: true,
+        ...TAKE_OVER,
         kubeClientSettings: { timeout: REQUEST_SECONDS },
       },
       // The add-ons of a running cluster change after its hosts.
@@ -112,6 +113,12 @@ export class HaCluster extends pulumi.ComponentResource {
     this.registerOutputs({ endpoint: this.endpoint, kubeconfig: this.kubeconfig });
   }
 }
+
+/**
+ * After a killed `up`, after `ha adopt` and with a stale state, objects exist that the state lacks. Since 4.29 the provider takes them over only
+ * with this key. Earlier versions always do, and their types don't have it.
+ */
+const TAKE_OVER = { upsertExistingObjects: true };
 
 /**
  * Seconds that the provider waits for an answer of the API; its default is 32. It reads the schema of all objects right after the first API

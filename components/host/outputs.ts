@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 /**
  * Waits for an Output; false if its value is not known, as in a preview or after `--target`. `apply` would never be called then.
  *
- * @throws if its resource has failed
+ * @throws if its resource has failed; newer versions of Pulumi's SDK give false instead
  */
 export async function isKnown(output: pulumi.Output<unknown>): Promise<boolean> {
   const mark = pulumi.unsecret(output.apply(() => true));

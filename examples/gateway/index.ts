@@ -6,7 +6,9 @@ import { workload } from "./workload";
 
 const config = new pulumi.Config();
 const hostname = config.require("hostname");
-const provider = new kubernetes.Provider("cluster", { kubeconfig: config.requireSecret("kubeconfig") });
+// The second key lets `pulumi up` take over the objects of a run that was killed.
+const settings = { kubeconfig: config.requireSecret("kubeconfig"), upsertExistingObjects: true };
+const provider = new kubernetes.Provider("cluster", settings);
 const apiVersion = "gateway.networking.k8s.io/v1";
 
 // The controller, which clients reach at this address.

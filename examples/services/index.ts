@@ -18,8 +18,9 @@ const secrets = Object.fromEntries(
   [...secretNames(services).keys()].map((name) => [name, config.requireSecret(name)]),
 );
 
-// Any cluster with a default class of volumes.
-const provider = new kubernetes.Provider("cluster", { kubeconfig: config.requireSecret("kubeconfig") });
+// Any cluster with a default class of volumes. The second key lets `pulumi up` take over the objects of a run that was killed.
+const settings = { kubeconfig: config.requireSecret("kubeconfig"), upsertExistingObjects: true };
+const provider = new kubernetes.Provider("cluster", settings);
 const monitoring = new Monitoring(
   "monitoring",
   {

@@ -72,6 +72,15 @@ export class Outside {
     this.run(["npm", "install", source], project);
     return project;
   }
+
+  /** The same without a lock file, so that the project gets the newest dependencies, as that of a new user does. */
+  installNewest(name: string, source: string): string {
+    const project = join(this.directory, name);
+    mkdirSync(project);
+    writeFileSync(join(project, "package.json"), JSON.stringify({ name, private: true }));
+    this.run(["npm", "install", source], project, { npm_config_prefer_offline: "false" });
+    return project;
+  }
 }
 
 /** Starts a policy pack as Pulumi's language host does, with the SDK that the pack finds, and asks for the names of its policies. */

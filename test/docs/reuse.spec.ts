@@ -34,6 +34,7 @@ describe("the package, installed outside the checkout", function () {
   let directory: string;
   let outside: Outside;
   const projects = { tarball: "", git: "" };
+  let tarball: string;
   let installed: string[];
   let result: Result;
   let services: Result;
@@ -45,9 +46,9 @@ describe("the package, installed outside the checkout", function () {
     const { repository } = outside;
     projects.git = outside.install("git", `git+file://${repository}`);
     symlinkSync(join(ROOT, "node_modules"), join(repository, "node_modules"));
-    const tarball = outside.run(["npm", "pack", "--silent"], repository).trim();
+    tarball = join(repository, outside.run(["npm", "pack", "--silent"], repository).trim());
     rmSync(join(repository, "node_modules"));
-    projects.tarball = outside.install("tarball", join(repository, tarball), {
+    projects.tarball = outside.install("tarball", tarball, {
       "@pulumi/random": OWN_RANDOM,
     });
     installed = filesIn(packageIn(projects.tarball));
@@ -219,6 +220,26 @@ describe("the package, installed outside the checkout", function () {
       assert(types.includes(type), type);
     assert.match(whole.asked.find(({ name }) => name === "team")?.provider ?? "", /small-stacked-api/);
     for (const name of ["access", "builtWith", "kubeconfig", "release"]) assert(name in whole.exported, name);
+  });
+
+  describe("with the newest SDKs that a new project gets", () => {
+    let project: string;
+    let newest: Result;
+    before(() => {
+      project = join(outside.installNewest("newest", tarball), "cluster");
+      newest = runExample(outside, "cluster", project);
+    });
+
+    it("registers the same resources, and has the types that the example needs", () => {
+      const names = ({ asked }: Result) => asked.map(({ type, name }) => `${type} ${name}`).sort();
+      assert.deepEqual(names(newest), names(whole));
+      outside.run([TSC, "-p", "tsconfig.json", ...TYPES], project);
+    });
+
+    it("lets the provider take over objects that the state lacks", () => {
+      const provider = newest.asked.find(({ type }) => type === "pulumi:providers:kubernetes");
+      assert.equal(provider?.inputs["upsertExistingObjects"], "true");
+    });
   });
 
   describe("the example reuse", () => {
