@@ -7,6 +7,8 @@ config:
     name: prod
     profile: large
     kubernetesVersion: 1.36.4
+    # pulumi destroy refuses, until pulumi up has run with false here.
+    protect: true
     endpoint:
       address: 192.168.10.100
       dnsName: k8s-api.example.com

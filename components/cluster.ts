@@ -10,6 +10,7 @@ import { nodeLabelsMap } from "./resources/controlplane/nodeLabels";
 import { Network } from "./addons/network";
 import { hasRun } from "./host/outputs";
 import { planSummary } from "./planSummary";
+import { protectFromDestroy } from "./protection";
 import { controlPlaneWorks } from "./spec/hosts/roles";
 
 /** A highly available Kubernetes cluster on hosts that are reached over ssh. */
@@ -101,6 +102,7 @@ export class HaCluster extends pulumi.ComponentResource {
       },
       child,
     );
+    if (cluster.protect !== undefined) protectFromDestroy(name, this, cluster.protect);
 
     this.findings = checks.findings;
     this.complete = pulumi.output(hasRun([...rolling.ready, ...removal.ready, ...checks.ready]));

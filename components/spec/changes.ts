@@ -205,6 +205,7 @@ export const SETTINGS: readonly Setting[] = [
   setting("samples.mysql.engine", "on new volumes", "A server can't start with the other engine's data"),
   setting("backup", "by up", OBJECTS),
   setting("ignorePreflightErrors", "on new hosts", "kubeadm checks a host only when it joins"),
+  setting("protect", "by up", "Nothing restarts"),
   setting("timeoutFactor", "by up", "Nothing restarts"),
   setting(HOST_LISTS.master, "by up", HOSTS),
   setting(HOST_LISTS.etcd, "by up", "New members copy the data before [removed ones](hosts.md) leave"),

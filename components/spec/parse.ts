@@ -202,6 +202,7 @@ function complete(
     caFingerprints: fingerprints,
     ...(ssh.privateKey !== undefined && { sshPrivateKeySecret: ssh.privateKey }),
     ignorePreflightErrors,
+    ...(config.protect !== undefined && { protect: config.protect }),
     ...(config.timeoutFactor !== undefined && { timeoutFactor: config.timeoutFactor }),
     hosts: {
       etcd,

@@ -53,6 +53,15 @@ export const clusterSchema = z
           "Exact version; another one is an [upgrade](operations/upgrade.md). Without this key a running cluster keeps its version.",
         ),
       ),
+    protect: z
+      .boolean()
+      .optional()
+      .meta(
+        about(
+          "Makes [`pulumi destroy`](operations/destroy.md#protection) refuse. To end that, set it to false and run `pulumi up`.",
+          "false",
+        ),
+      ),
     versions: versionsSchema,
     upgrade: upgradeSchema,
     rotation: rotationSchema,

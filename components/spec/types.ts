@@ -128,6 +128,8 @@ export interface ClusterSpec {
   readonly ignorePreflightErrors: readonly string[];
   /** Multiplies the times for which hosts are waited for; absent: 1. */
   readonly timeoutFactor?: number;
+  /** Whether `pulumi destroy` refuses; absent: it does not. */
+  readonly protect?: boolean;
   /**
    * Members in their order in the config, but the preferred load balancer first; with stacked topology `etcd` is empty and the masters hold the
    * members. A load balancer with another role is in two lists; a control plane node that is a worker too is only in `masters`.

@@ -29,6 +29,7 @@ export interface RegisteredResource {
   readonly options: {
     readonly triggers: boolean;
     readonly retainOnDelete: boolean;
+    readonly protect?: true;
     /** URN of the resource with which it is deleted; empty if there is none. */
     readonly deletedWith: string;
     /** Earlier names, from its aliases. */
@@ -183,6 +184,7 @@ function resourceOf(request: RegisterResourceRequest, urn: string): RegisteredRe
     options: {
       triggers: request.getReplacementTrigger() !== undefined,
       retainOnDelete: request.getRetainondelete() === true,
+      ...(request.getProtect() === true && { protect: true }),
       deletedWith: request.getDeletedwith(),
       formerNames: request.getAliasesList().flatMap((alias) => alias.getSpec()?.getName() || []),
     },

@@ -1,14 +1,17 @@
 import { strict as assert } from "node:assert";
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
 import * as hosts from "../../../lab/hosts/hosts";
 import { PARTS } from "../../../lab/labHosts";
+import { engineOf } from "../../../lab/up";
 import { assertChecksPassed } from "../support/checks";
 import { COMPACT, withNewHosts } from "../support/cluster";
-import { destroyAndCheck } from "../support/destroy";
+import { destroy, destroyAndCheck } from "../support/destroy";
 import { assertNothingBroken } from "../support/ha";
 import { assertHosts } from "../support/hostAssertions";
 import { addHost, setLost } from "../support/hostLines";
 import { kubectl } from "../support/kubectl";
-import { lab, up } from "../support/lab";
+import { editConfig, lab, state, up } from "../support/lab";
 import { assertOneCluster } from "../support/clusterAssertions";
 import { eventually } from "../support/timeouts";
 
@@ -19,6 +22,7 @@ describe("a cluster of three hosts with all roles and stacked etcd", () => {
   withNewHosts(SHAPE);
 
   it("is built and passes its checks", async () => {
+    await editConfig((cluster) => void Object.assign(cluster, { protect: true }));
     assertChecksPassed(await up());
     await eventually(60, assertOneCluster);
   });
@@ -42,5 +46,20 @@ describe("a cluster of three hosts with all roles and stacked etcd", () => {
 
   it("has nothing broken afterwards, according to `ha health`", () => assertNothingBroken());
 
-  it("leaves the hosts like new when it is destroyed", () => destroyAndCheck());
+  it("loses nothing to `pulumi destroy` while it is protected, even without a preview", async () => {
+    const made = async () =>
+      (await state()).resources
+        .filter(({ id, type }) => id !== undefined && !type.startsWith("pulumi:"))
+        .map(({ urn }) => urn)
+        .sort();
+    const before = await made();
+    await assert.rejects(destroy());
+    assert.match(await readFile(join(lab.dir, "destroy.log"), "utf8"), /is protected/);
+    assert.deepEqual(await made(), before);
+  });
+
+  it("leaves the hosts like new when it is destroyed", async () => {
+    await (await engineOf(lab)).pulumi(["state", "unprotect", "--all", "--yes"]);
+    await destroyAndCheck();
+  });
 });
