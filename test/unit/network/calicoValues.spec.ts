@@ -22,7 +22,7 @@ function values(profile: ProfileName = "small", network: Partial<NetworkSpec> = 
   return calicoValues(spec);
 }
 
-// No test here proves that upstream's chart accepts the values; a manual test with Calico 3.31.7 did.
+// These tests don't render upstream's chart; test/lab/full/build/calico.spec.ts installs it with these values.
 describe("calicoValues", () => {
   it("makes a pool of the cluster's pod network", () => {
     assert.deepEqual(values("small", { podCidr: "172.20.0.0/14" }).installation.calicoNetwork.ipPools, [
