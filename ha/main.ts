@@ -1,4 +1,6 @@
 #!/usr/bin/env node
+// First, as loading the other files may crash too.
+import { doWithoutSsh } from "./shared/crashes";
 import { Command } from "commander";
 import { RELEASE } from "../components/release";
 import { addAdopt } from "./adopt/adopt";
@@ -25,6 +27,9 @@ const program = new Command("ha")
   .configureHelp({ showGlobalOptions: true })
   // Commander would exit with 1 after a wrong command line, which here means "warnings".
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 3))
+  .hook("preSubcommand", (_, command) => {
+    if (command.name() === "plan") doWithoutSsh();
+  })
   .addHelpText(
     "after",
     `
@@ -53,5 +58,5 @@ addCharts(program);
 
 program.parseAsync().catch((error: unknown) => {
   process.stderr.write(`ha: ${messageOf(error)}\n`);
-  process.exitCode ??= 3;
+  if (process.exitCode !== 2) process.exitCode = 3;
 });

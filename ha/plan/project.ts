@@ -1,6 +1,6 @@
 /** Reads the config of stacks from their files, as Pulumi would. Its CLI can't do that without the state. */
 import { basename, join } from "node:path";
-import { parseDocument, visit, type Document } from "yaml";
+import { isCollection, parseDocument, visit, type Document } from "yaml";
 import { numberOfPulumi, withRespeltNumbers } from "../../components/stack/respeltNumbers";
 import {
   CLUSTER_KEY,
@@ -76,7 +76,7 @@ export class Project {
             withRespeltNumbers(own, document, CLUSTER_KEY),
             hasSecret(shared) ? undefined : withRespeltNumbers(shared, ofProject, SHARED_KEY, "value"),
           );
-    return { values, cluster, imports: stack["environment"] !== undefined };
+    return { values, cluster, imports: [stack["environment"] ?? []].flat().length > 0 };
   }
 }
 
@@ -116,6 +116,13 @@ function parsed(text: string, file: string): { keys: Record<string, unknown>; do
     const [error] = document.errors;
     if (error) throw error;
     visit(document, {
+      Alias(_, alias, parents) {
+        // The names are compared first, as resolve() reads the whole document.
+        const named = parents.filter((node) => isCollection(node) && node.anchor === alias.source);
+        if (!named.some((node) => node === alias.resolve(document))) return;
+        const line = text.slice(0, alias.range?.[0]).split("\n").length;
+        throw new Error(`the alias *${alias.source} at line ${line} is inside the value that it stands for`);
+      },
       Scalar(place, node) {
         if (place !== "key" && node.type === "PLAIN" && /^[-+]?\d[\d_]*$/.test(node.source ?? ""))
           node.value = numberOfPulumi(node.source ?? "");

@@ -52,6 +52,15 @@ export function review(stack: string, base: Reading, head: Reading): Review {
       ],
     };
   if (head instanceof Error) return { stack, summary: "invalid config", refusals: [head.message] };
+  if (hasCluster(base) && !hasCluster(head) && !head.imports)
+    return {
+      stack,
+      summary: "cluster deleted from the file",
+      refusals: [
+        `the stack's file has no key ${CLUSTER_KEY}, which the base has. Likely cause: the file was emptied, or the key is misspelt. ` +
+          `Next: put the key back; to end the cluster, then run pulumi destroy --stack ${stack}`,
+      ],
+    };
   if (head.cluster === undefined || head.imports)
     return {
       stack,
@@ -117,6 +126,10 @@ export function sameCluster(one: Reading, other: Reading): boolean {
   };
   const known = new Set(machines(one));
   return machines(other).some((machine) => known.has(machine));
+}
+
+function hasCluster(reading: Reading): boolean {
+  return !(reading instanceof Error) && reading?.values[CLUSTER_KEY] !== undefined;
 }
 
 interface Side {

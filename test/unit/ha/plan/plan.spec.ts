@@ -182,7 +182,7 @@ describe("ha plan", () => {
     });
 
   it("does not call a stack fine whose cluster the files don't tell", async () => {
-    for (const text of ["config: {}\n", "config:\n  ha-kubernetes:cluster:\n    name: { secure: v1:x }\n"]) {
+    for (const text of ["environment: [site]\n", "config:\n  ha-kubernetes:cluster:\n    name: { secure: v1:x }\n"]) {
       writeFileSync(PROD, text);
       match((await plan()).text, /^prod +1 warning +not checked/m);
     }
