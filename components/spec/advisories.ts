@@ -17,6 +17,15 @@ export interface VersionWarning extends Problem {
   readonly likePinned: boolean;
 }
 
+interface ProgramWarning extends VersionWarning {
+  readonly program: Program;
+  /** The version with all fixes. */
+  readonly target: string;
+}
+
+/** Path of the warning that stands for several programs. */
+export const SEVERAL_VERSIONS = "versions";
+
 /**
  * Faults that can matter as this package runs the program, from the publishers' advisories and release notes. Each has the first releases
  * without it, the oldest first. Earlier minor versions than those count as affected, unless a row names the first affected release; later ones do not.
@@ -73,8 +82,25 @@ export function versionsInUse({ settings, versions, addOns }: ClusterRecord): Ve
   };
 }
 
-/** One warning for each program whose version has a known advisory, or is past its end of life on that day. */
+/** The warnings for people. The faults that a new cluster has too, and that no single edit mends, share one, so that they don't bury the others. */
 export function versionWarnings(versions: VersionsInUse, today: Date): VersionWarning[] {
+  const all = warningsByProgram(versions, today);
+  const shared = all.filter(
+    ({ likePinned, program, target }) => likePinned && !hasChecksums(program, target),
+  );
+  if (shared.length === 0) return all;
+  const together = {
+    path: SEVERAL_VERSIONS,
+    value: shared.map(({ program, value }) => `${program} ${value}`).join(", "),
+    message: "have known faults, and the releases with all fixes need checksums from you",
+    cure: "see docs/operations/versions.md#faults-that-a-new-cluster-has-too",
+    likePinned: true,
+  };
+  return [...all.filter((one) => !shared.includes(one)), together];
+}
+
+/** One warning for each program whose version has a known advisory, or is past its end of life on that day. */
+export function warningsByProgram(versions: VersionsInUse, today: Date): ProgramWarning[] {
   const day = today.toISOString().slice(0, 10);
   return (Object.keys(versions) as Program[]).flatMap((program) => {
     const version = versions[program];
@@ -89,14 +115,19 @@ export function versionWarnings(versions: VersionsInUse, today: Date): VersionWa
     const pinned = program === "kubernetes" ? (newestOf(minorOf(version)) ?? version) : pinnedOf(program);
     const ofPinned = faultsOf(program, pinned).map(({ fault }) => fault);
     const likePinned = end === undefined && faults.every(({ fault }) => ofPinned.includes(fault));
-    const fixes = faults.map(({ fix }) => fix);
+    const target = faults.reduce(
+      (best, { fix }) => (byVersion(best, fix) < 0 ? fix : best),
+      pinnedOf(program),
+    );
     return [
       {
         path: program === "kubernetes" ? "kubernetesVersion" : `versions.${program}`,
         value: version,
         message,
-        cure: `${adviceOf(program, version, fixes, day)}: docs/operations/versions.md`,
+        cure: `${adviceOf(program, version, target, day)}: docs/operations/versions.md`,
         likePinned,
+        program,
+        target,
       },
     ];
   });
@@ -119,9 +150,8 @@ function endOfLife(program: Program, version: string, day: string): string | und
 }
 
 /** What to write to get the version of new clusters, or a later one with all fixes. */
-function adviceOf(program: Program, version: string, fixes: readonly string[], day: string): string {
+function adviceOf(program: Program, version: string, target: string, day: string): string {
   const pinned = pinnedOf(program);
-  const target = [pinned, ...fixes].reduce((a, b) => (byVersion(a, b) < 0 ? b : a));
   if (endOfLife(program, target, day) !== undefined) return "write a later minor version, then pulumi up";
   const key = missingChecksum(program, target);
   if (key === undefined) return `write "${target}" or later, then pulumi up`;
@@ -130,6 +160,10 @@ function adviceOf(program: Program, version: string, fixes: readonly string[], d
     `write "${target}", and add the publisher's checksum to artifacts.checksums as ${key} ` +
     `(pulumi preview names the file; a bundle needs that file instead), then pulumi up${partly}`
   );
+}
+
+function hasChecksums(program: Program, version: string): boolean {
+  return missingChecksum(program, version) === undefined;
 }
 
 /** The key in `artifacts.checksums` that a version needs, as this release has no checksum of it. */

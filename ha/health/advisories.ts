@@ -5,7 +5,7 @@ import { readRecord, type BuiltWith } from "../../components/spec/record/builtWi
 const CHECK = "advisories";
 
 /**
- * A finding for each recorded version that has a known advisory or is past its end of life. None without a record. Faults that a new cluster
+ * The findings about recorded versions with a known advisory or past their end of life. None without a record. Faults that a new cluster
  * has too are shown, but are no warning: an exit code that is 1 from the first day on would hide every later warning from a monitor.
  */
 export function advisoryFindings(builtWith: BuiltWith | undefined, today: Date): Finding[] {
@@ -18,7 +18,7 @@ export function advisoryFindings(builtWith: BuiltWith | undefined, today: Date):
   return warnings.map(({ path, value, message, cure, likePinned }) => ({
     verdict: likePinned ? "ok" : "warn",
     check: CHECK,
-    seen: `${path} ${value} ${message}${likePinned ? "; a new cluster has them too" : ""}`,
+    seen: `${path} ${value} ${message}${likePinned ? "; a new cluster has these faults too" : ""}`,
     next: cure,
   }));
 }

@@ -67,7 +67,7 @@ export class Previews {
     const before = same
       ? after
       : base && after.ok && whyNotFromNothing(base) === undefined
-        ? await this.fromNothing(namedLike(head, base), [])
+        ? await this.ofBase(namedLike(head, base), after.advice.length > 0 ? pack : [])
         : undefined;
     // Its secrets were left out on purpose.
     const preview = {
@@ -81,20 +81,37 @@ export class Previews {
     this.attach(`${stack}.diff`, () => this.diff(before, after));
     const basis =
       "Without the state: both configs were previewed as new clusters, by the same program. Values that only up knows, and secrets, are not compared.";
-    return this.joined(review, preview, { ...changedResources(after.steps, before.steps), basis });
+    return this.joined(
+      review,
+      preview,
+      { ...changedResources(after.steps, before.steps), basis },
+      before.advice,
+    );
   }
 
-  private joined(review: Review, preview: Preview, resources: NonNullable<Review["resources"]>): Review {
+  /** The base may break a mandatory policy, which the edit mends. Its resources are still needed then. */
+  private async ofBase(base: Written, pack: readonly string[]): Promise<Preview> {
+    const preview = await this.fromNothing(base, pack);
+    return preview.violations.length > 0 ? this.fromNothing(base, []) : preview;
+  }
+
+  private joined(
+    review: Review,
+    preview: Preview,
+    resources: NonNullable<Review["resources"]>,
+    oldAdvice: readonly string[] = [],
+  ): Review {
     this.attach(`${review.stack}.txt`, () => preview.output);
-    const { refusals = [], warnings = [] } = review;
+    const { refusals = [], warnings = [], known = [] } = review;
     const told = [...preview.errors, ...preview.violations];
     // The CLI's own errors are no events.
     const causes = told.length > 0 ? told : preview.output.trim().split("\n").slice(-10).join("\n");
     return {
       ...review,
       refusals: preview.ok ? refusals : refusals.concat(causes || "pulumi preview failed without a word"),
-      warnings: [...new Set([...warnings, ...preview.warnings])],
-      policies: preview.advice,
+      warnings: [...new Set([...warnings, ...preview.warnings.filter((text) => !known.includes(text))])],
+      policies: preview.advice.filter((text) => !oldAdvice.includes(text)),
+      known: [...known, ...preview.advice.filter((text) => oldAdvice.includes(text))],
       resources: preview.ok ? resources : { summary: "preview failed", basis: resources.basis, lines: [] },
     };
   }

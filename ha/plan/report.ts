@@ -10,7 +10,10 @@ const LONGEST_COMMENT = 60_000;
 /** Columns of a code block that a comment shows without scrolling. */
 const WIDTH = 100;
 
-/** The parts of a report, the most important first. */
+const LOSSES = "What this edit loses";
+const KNOWN = "Known before this edit";
+
+/** The parts of a report between those two, the most important first. */
 const PARTS = [
   ["refusals", "Refused"],
   ["warnings", "Warnings"],
@@ -20,17 +23,19 @@ const PARTS = [
   ["notChecked", "Not checked: only the running cluster can tell"],
 ] as const;
 
-/** 0 fine, 1 warnings, 2 refused. */
+type Part = (typeof PARTS)[number][0] | "losses" | "known";
+
+/** 0 fine, 1 losses or warnings, 2 refused. */
 export function exitCodeOf(reviews: readonly Review[]): number {
-  const of = ({ refusals = [], warnings = [], policies = [] }: Review): number =>
-    refusals.length > 0 ? 2 : Math.min(warnings.length + policies.length, 1);
+  const of = ({ refusals = [], losses = [], warnings = [], policies = [] }: Review): number =>
+    refusals.length > 0 ? 2 : Math.min(losses.length + warnings.length + policies.length, 1);
   return Math.max(0, ...reviews.map(of));
 }
 
 /** The report for a terminal. */
 export function asText(reviews: readonly Review[], base: string): string {
   const rows = reviews.map((one) => [one.stack, resultOf(one), one.summary].map(plain));
-  const sections = PARTS.flatMap(([part, title]) =>
+  const sections = ([["losses", LOSSES], ...PARTS, ["known", KNOWN]] as const).flatMap(([part, title]) =>
     blocksOf(reviews, part).flatMap(({ stacks, lines }) => [
       "",
       `${title} (${stacks.join(", ")})`,
@@ -57,14 +62,20 @@ export function asComments(reviews: readonly Review[], base: string): string[] {
       one.resources?.summary ?? "",
     ]),
   );
+  const section = (part: Part, title: string): string[] =>
+    blocksOf(reviews, part).flatMap(({ stacks, lines }, i) =>
+      fenced(lines, "text").map(
+        (block, j) => `${i + j === 0 ? `### ${title}\n\n` : ""}${names(stacks)}\n\n${block}`,
+      ),
+    );
   const blocks = [
     `## ${signOf(reviews)} Plan of ${plural(reviews.length, "stack")}, compared with ${code(base)}`,
+    ...section("losses", `This edit ${loses(reviews)}`),
     ...packed(rows, "\n", LONGEST_COMMENT / 2).map((part) => `${header}\n${part}`),
-    ...PARTS.flatMap(([part, title]) =>
-      blocksOf(reviews, part).flatMap(({ stacks, lines }, i) =>
-        fenced(lines, "text").map(
-          (block, j) => `${i + j === 0 ? `### ${title}\n\n` : ""}${names(stacks)}\n\n${block}`,
-        ),
+    ...PARTS.flatMap(([part, title]) => section(part, title)),
+    ...blocksOf(reviews, "known").flatMap(({ stacks, lines }) =>
+      fenced(lines, "text").map(
+        (block) => `<details><summary>${KNOWN}: ${names(stacks)}</summary>\n\n${block}\n\n</details>`,
       ),
     ),
     ...reviews.flatMap(({ stack, resources }) =>
@@ -81,13 +92,10 @@ export function asComments(reviews: readonly Review[], base: string): string[] {
 }
 
 /** The lines of one part. What several stacks have in common is told once; a plan stays in one piece. */
-function blocksOf(
-  reviews: readonly Review[],
-  part: (typeof PARTS)[number][0],
-): { stacks: string[]; lines: string[] }[] {
+function blocksOf(reviews: readonly Review[], part: Part): { stacks: string[]; lines: string[] }[] {
   const stacksOf = new Map<string, string[]>();
   for (const one of reviews) {
-    const items = one[part] ?? [];
+    const items = (part === "losses" ? one.losses?.map(({ text }) => text) : one[part]) ?? [];
     const texts =
       part === "plan" ? [items.join("\n")] : items.map((item) => `- ${item.replaceAll("\n", "\n  ")}`);
     for (const text of new Set(texts))
@@ -102,14 +110,21 @@ function blocksOf(
   return [...blocks.values()];
 }
 
-function resultOf({ refusals = [], warnings = [], policies = [] }: Review): string {
+function resultOf(review: Review): string {
+  const { refusals = [], warnings = [], policies = [] } = review;
   if (refusals.length > 0) return "refused";
   const count = warnings.length + policies.length;
-  return count > 0 ? plural(count, "warning") : "fine";
+  return [loses([review]), count > 0 ? plural(count, "warning") : ""].filter(Boolean).join(", ") || "fine";
+}
+
+/** Such as "loses data"; empty without a loss. */
+function loses(reviews: readonly Review[]): string {
+  const kinds = new Set(reviews.flatMap(({ losses = [] }) => losses.map(({ of }) => of)));
+  return kinds.size > 0 ? `loses ${[...kinds].join(" and ")}` : "";
 }
 
 function signOf(reviews: readonly Review[]): string {
-  return ["✅", "⚠️", "❌"][exitCodeOf(reviews)] ?? "";
+  return ["✅", loses(reviews) ? "🛑" : "⚠️", "❌"][exitCodeOf(reviews)] ?? "";
 }
 
 function names(stacks: readonly string[]): string {

@@ -3,33 +3,35 @@ import { dropsAdminPolicies } from "../../components/plan/calico";
 import { forecast } from "../../components/plan/forecast";
 import { editOf, wantedAfter } from "../../components/plan/fromConfig";
 import { forecastRotation, keyGoalAfter } from "../../components/plan/rotationForecast";
-import { versionsInUse, versionWarnings } from "../../components/spec/advisories";
 import { allHosts } from "../../components/spec/hosts/roles";
 import type { OwnCas } from "../../components/spec/ownCas";
 import { parseCluster } from "../../components/spec/parse";
-import { ConfigError, type Problem } from "../../components/spec/problems";
+import { ConfigError } from "../../components/spec/problems";
 import { ADVISED_CALICO } from "../../components/spec/programVersions";
 import { builtWith, readRecord, type BuiltWith } from "../../components/spec/record/builtWith";
 import { plural } from "../../components/spec/rules";
-import { secretNames } from "../../components/spec/secretNames";
-import { addOnNamespaces } from "../../components/spec/services";
 import type { ClusterSpec } from "../../components/spec/types";
 import { CLUSTER_KEY, SHARED_KEY } from "../../components/stack/sharedSettings";
 import { messageOf } from "../shared/errors";
+import { lossesOf, namespacesOnlyOf, wipeLines, type Loss } from "./losses";
 import { hasSecret, type Written } from "./project";
 import { changedKeys, differences, hostsIn } from "./settings";
+import { byCause, lineOf, missingSecrets, problemsOf, type Side } from "./warnings";
 
 /** What a reviewer is told about one stack. Each item is plain text. */
 export interface Review {
   readonly stack: string;
   /** For the table of stacks. */
   readonly summary: string;
+  readonly losses?: readonly Loss[];
   readonly refusals?: readonly string[];
   readonly warnings?: readonly string[];
   readonly policies?: readonly string[];
   readonly settings?: readonly string[];
   readonly plan?: readonly string[];
   readonly notChecked?: readonly string[];
+  /** Warnings and findings that the edit does not cause. They leave the result as it is. */
+  readonly known?: readonly string[];
   /** The result of `pulumi preview`, if it ran. */
   readonly resources?: {
     readonly summary: string;
@@ -75,11 +77,13 @@ export function review(stack: string, base: Reading, head: Reading): Review {
       ? [`the base config can't be used, so this one is only checked by itself. The base: ${before}`]
       : [];
   const record = typeof before === "object" ? builtWith(before.spec) : before === undefined ? undefined : {};
+  const compared = typeof before === "object" ? before : undefined;
   let spec: ClusterSpec;
   try {
     spec = parsed(head, record);
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
+    const { warnings, known } = byCause(error.warnings, head, compared);
     return {
       stack,
       summary: `up refuses ${error.problems
@@ -87,19 +91,16 @@ export function review(stack: string, base: Reading, head: Reading): Review {
         .slice(0, 3)
         .join(", ")}${error.problems.length > 3 ? " and more" : ""}`,
       refusals: error.problems.map(lineOf),
-      warnings: [...uncompared, ...error.warnings.map(lineOf)],
+      warnings: [...uncompared, ...warnings],
+      known,
     };
   }
-  const warnings = [...uncompared, ...warningsOf(spec, head)];
-  if (typeof before === "object")
-    return {
-      stack,
-      warnings: [...deletions(before.spec, spec), ...warnings],
-      ...change(before, { spec, written: head }),
-    };
+  const { warnings: caused, known } = byCause(problemsOf(spec), head, compared);
+  const warnings = [...uncompared, ...caused, ...missingSecrets(spec, head)];
+  if (compared) return { stack, warnings, known, ...change(compared, { spec, written: head }) };
   const summary =
     before === undefined ? `new cluster of ${plural(hostsIn(head.cluster).size, "host")}` : "not compared";
-  return { stack, summary, warnings, notChecked: ["whether the hosts are fit for a build: ha check"] };
+  return { stack, summary, warnings, known, notChecked: ["whether the hosts are fit for a build: ha check"] };
 }
 
 /** The checked cluster of a config. @param record that of its running cluster; `{}` if it is not known, undefined for a new cluster */
@@ -130,11 +131,6 @@ export function sameCluster(one: Reading, other: Reading): boolean {
 
 function hasCluster(reading: Reading): boolean {
   return !(reading instanceof Error) && reading?.values[CLUSTER_KEY] !== undefined;
-}
-
-interface Side {
-  readonly spec: ClusterSpec;
-  readonly written: Written;
 }
 
 /** The base, or why it is of no use. */
@@ -196,6 +192,7 @@ function change(base: Side, { spec, written }: Side): Omit<Review, "stack"> {
   );
   return {
     summary: summary.join(", "),
+    losses: lossesOf(base.spec, spec),
     refusals: [...refusals, ...rotation.refusals].map(({ text }) => text),
     settings: [
       // In full, as the plan names only the first few.
@@ -203,7 +200,7 @@ function change(base: Side, { spec, written }: Side): Omit<Review, "stack"> {
       ...(removed.length > 0 ? [`hosts removed: ${removed.join(", ")}`] : []),
       ...settings,
     ],
-    plan: [...rotation.lines, ...lines],
+    plan: [...rotation.lines, ...lines, ...wipeLines(base.spec, spec)],
     notChecked: [
       ...notChecked,
       ...(rotation.stages.length > 0 ? ["pods and tokens that still need an old key"] : []),
@@ -218,17 +215,6 @@ function change(base: Side, { spec, written }: Side): Omit<Review, "stack"> {
   };
 }
 
-/** The namespaces of the add-ons that are on only in the first config. */
-function namespacesOnlyOf(one: ClusterSpec, other: ClusterSpec): string[] {
-  return addOnNamespaces(one).filter((name) => !addOnNamespaces(other).includes(name));
-}
-
-function deletions(base: ClusterSpec, spec: ClusterSpec): string[] {
-  return namespacesOnlyOf(base, spec).map(
-    (name) => `up deletes the namespace ${name} with all that is in it, including the data of local volumes`,
-  );
-}
-
 /** What components/stack/editRefusals.ts asks the running cluster. */
 function uncheckedEdits(base: ClusterSpec, spec: ClusterSpec): string[] {
   const namespaces = [...namespacesOnlyOf(base, spec), ...namespacesOnlyOf(spec, base)];
@@ -238,25 +224,4 @@ function uncheckedEdits(base: ClusterSpec, spec: ClusterSpec): string[] {
     ...(spec.etcd.quotaBytes < base.etcd.quotaBytes ? ["whether etcd's database fits the lower quota"] : []),
     ...(was && now && was !== now ? [`volumes of the Ceph cluster ${was}`] : []),
   ];
-}
-
-function warningsOf(spec: ClusterSpec, { values }: Written): string[] {
-  const versions = versionWarnings(versionsInUse(readRecord(builtWith(spec))), new Date());
-  const absent = [
-    ...secretNames(spec).keys(),
-    ...(spec.sshPrivateKeySecret ? [spec.sshPrivateKeySecret] : []),
-  ].filter((name) => !(`ha-kubernetes:${name}` in values));
-  return [
-    ...[...spec.warnings, ...versions].map(lineOf),
-    ...(absent.length > 0
-      ? [
-          `up needs secrets that the stack's file lacks: ${absent.join(", ")}. Next: pulumi config set --secret ha-kubernetes:NAME`,
-        ]
-      : []),
-  ];
-}
-
-/** In the words of the program's warnings, so that those of a preview are recognized as the same. */
-function lineOf({ path, value, message, cure }: Problem): string {
-  return `${path}${value && ` (${value})`}: ${message}. ${cure}`;
 }

@@ -1,7 +1,12 @@
 import assert from "node:assert/strict";
 import { findingsTable, verdictOf } from "../../../components/resources/checks/findings";
 import { builtWith, parseCluster, readRecord } from "../../../components/spec";
-import { versionsInUse, versionWarnings, type VersionsInUse } from "../../../components/spec/advisories";
+import {
+  versionsInUse,
+  versionWarnings,
+  warningsByProgram,
+  type VersionsInUse,
+} from "../../../components/spec/advisories";
 import { ADVISED_CALICO } from "../../../components/spec/programVersions";
 import { DEFAULT_KUBERNETES_VERSION } from "../../../components/spec/versions";
 import { advisoryFindings } from "../../../ha/health/advisories";
@@ -10,7 +15,7 @@ import { goodConfig } from "./configs";
 const DAY = "2026-12-29";
 
 const warnings = (versions: VersionsInUse, day = DAY): string =>
-  versionWarnings(versions, new Date(`${day}T12:00:00Z`))
+  warningsByProgram(versions, new Date(`${day}T12:00:00Z`))
     .map(({ path, value, message, cure }) => `${path} ${value} ${message}. ${cure}`)
     .join("\n");
 
@@ -69,6 +74,17 @@ describe("warnings about versions", () => {
     assert.doesNotMatch(warnings({ containerd: "2.3.8" }), /"2.3.7"/);
   });
 
+  it("take one line together, unless one edit helps or the life has ended", () => {
+    const about = (versions: VersionsInUse, day = DAY) =>
+      versionWarnings(versions, new Date(day)).map(({ path, value }) => `${path} ${value}`);
+    assert.deepEqual(about({ containerd: "2.3.7", runc: "1.4.3", kubernetes: "1.35.8" }), [
+      "kubernetesVersion 1.35.8",
+      "versions containerd 2.3.7, runc 1.4.3",
+    ]);
+    assert.deepEqual(about({ containerd: "2.3.4" }), ["versions.containerd 2.3.4"]);
+    assert.deepEqual(about({ containerd: "2.3.7" }, "2030-01-01"), ["versions.containerd 2.3.7"]);
+  });
+
   it("advise no version whose life has ended too", () => {
     assert.match(warnings({ containerd: "2.3.4" }, "2030-01-01"), /write a later minor version/);
   });
@@ -105,7 +121,10 @@ describe("the finding advisories of ha health", () => {
     });
 
   it("still shows the faults of a pinned version, and the way to their fix", () => {
-    assert.match(findingsTable(findings(kubeRouter), 999), /CVE-2026-53490.*\n *-> .*containerd@2.3.9/);
+    assert.match(
+      findingsTable(findings(kubeRouter), 999),
+      /^OK .*containerd 2.3.7, runc 1.4.3.*\n *-> .*versions.md#faults.*\n$/,
+    );
   });
 
   it("is a warning for a pinned version that is past its end of life", () => {

@@ -1,4 +1,4 @@
-import { doesNotMatch, equal, match, ok, rejects } from "node:assert/strict";
+import { doesNotMatch, equal, match, rejects } from "node:assert/strict";
 import { appendFileSync, cpSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { exampleHostKey } from "../../spec/exampleKeys";
@@ -19,7 +19,7 @@ describe("ha plan", () => {
 
   it("finds no change in the example, and refuses neither stack", async () => {
     const { code, text } = await plan();
-    ok(code === 0 || code === 1, text);
+    equal(code, 0, text);
     match(text, /^dev .* no change.*\nprod .* no change/m);
     doesNotMatch(text, /What up does/);
   });
@@ -182,7 +182,10 @@ describe("ha plan", () => {
     });
 
   it("does not call a stack fine whose cluster the files don't tell", async () => {
-    for (const text of ["environment: [site]\n", "config:\n  ha-kubernetes:cluster:\n    name: { secure: v1:x }\n"]) {
+    for (const text of [
+      "environment: [site]\n",
+      "config:\n  ha-kubernetes:cluster:\n    name: { secure: v1:x }\n",
+    ]) {
       writeFileSync(PROD, text);
       match((await plan()).text, /^prod +1 warning +not checked/m);
     }

@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { commit, edit, inExampleProject, plan } from "./project";
 
-/** A pulumi whose backend `good` has the stack prod. Its program has one resource, with the shared settings as inputs. */
+/** A pulumi whose backend `good` has the stack prod. Its program has one resource, with the shared settings as inputs, which breaks a policy unless they keep metrics for 99 days. */
 const PULUMI = `#!/usr/bin/env node
 const fs = require("fs");
 const [, , command, below] = process.argv;
@@ -18,7 +18,9 @@ else if (command === "preview") {
   const metadata = { op: stored ? "replace" : "create", urn: "urn:pulumi:s::p::a:b:Thing::one", type: "a:b:Thing", new: { inputs } };
   const level = process.argv.includes("--policy-pack") && option("--policy-pack");
   const policyEvent = { policyName: "rule", enforcementLevel: level, message: "<{%fg 5%}>What it wants.\\none breaks it.<{%reset%}>\\n" };
-  const events = [{ resourcePreEvent: { metadata } }, ...(level ? [{ policyEvent }] : [])];
+  const broken = level && inputs.monitoring?.retentionDays !== 99;
+  const events = [{ resourcePreEvent: { metadata } }, ...(broken ? [{ policyEvent }] : [])];
+  if (fs.existsSync("warning")) events.push({ diagnosticEvent: { severity: "warning", message: fs.readFileSync("warning", "utf8") } });
   if (level === "missing") { console.error("error: no such pack"); process.exit(1); }
   fs.writeFileSync(option("--event-log"), events.map((event) => JSON.stringify(event) + "\\n").join(""));
   console.log("the whole output");
@@ -85,7 +87,18 @@ describe("ha plan --preview", () => {
     await rejects(plan("--preview"), /can't be listed: error: no access.* Next: /);
   });
 
+  it("does not count the warnings and the advice that the base has too", async () => {
+    edit("Pulumi.yaml", "retentionDays: 30", "retentionDays: 31");
+    writeFileSync("warning", /etcd\.backup .*/.exec((await plan("--stack", "dev")).text)?.[0] ?? "none");
+    const { code, text } = await plan("--stack", "dev", "--policy-pack", "advisory");
+    equal(code, 0, text);
+    match(text, /Known before this edit[^]*advisory policy rule/);
+  });
+
   it("lists advice of policies, and refuses a violation or a failed preview", async () => {
+    edit("Pulumi.yaml", "retentionDays: 30", "retentionDays: 99");
+    commit();
+    edit("Pulumi.yaml", "retentionDays: 99", "retentionDays: 30");
     const { text } = await plan("--stack", "dev", "--policy-pack", "advisory");
     match(text, /Policy findings \(dev\)\n.*advisory policy rule: one breaks it\.\n/);
     doesNotMatch(text, /Refused/);
