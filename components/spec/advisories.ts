@@ -1,5 +1,5 @@
 import { KEYED_ADD_ONS, pinnedVersion, type KeyedAddOn } from "./addOnVersions";
-import { pinnedSum } from "./artifacts";
+import checksums from "./checksums.json";
 import type { Problem } from "./problems";
 import { ADVISED_CALICO, DEFAULT_VERSIONS, type OwnProgram } from "./programVersions";
 import type { ClusterRecord } from "./record/record";
@@ -34,7 +34,17 @@ const ADVISORIES: readonly (readonly [Program, fault: string, fixedIn: readonly 
   [
     // kubeadm chooses CoreDNS's version. The other advisories of CoreDNS concern plugins and transports that kubeadm's Corefile does not use.
     ["kubernetes", "CVE-2026-26018 in its CoreDNS", ["1.36.0"]],
+    // Pull requests 143427, 143772, 144205 and 144313. 1.36.7 has all four; the releases of other minor versions with them are not known.
+    [
+      "kubernetes",
+      "bugs that can fail a join, keep volumes from attaching, or let pods crash its programs",
+      ["1.36.7"],
+      "1.36.0",
+    ],
     ["etcd", "CVE-2026-73500", ["3.6.14", "3.7.1"]],
+    ["etcd", "a member can lose its newest data if power fails after it received a snapshot", ["3.6.15"]],
+    ["etcd", "advisories of its libraries", ["3.6.16"]],
+    ["etcd", "a member can lose its newest data if power fails after a defragmentation", ["3.6.18"]],
     ["containerd", "CVE-2026-53488 and four others", ["2.1.9", "2.2.5", "2.3.2"]],
     ["containerd", "CVE-2026-53495, GHSA-rp3h-jf77-q9p4", ["2.2.8", "2.3.5"]],
     ["containerd", "CVE-2026-53493", ["2.2.9", "2.3.6", "2.4.1"]],
@@ -42,6 +52,10 @@ const ADVISORIES: readonly (readonly [Program, fault: string, fixedIn: readonly 
     ["containerd", "CVE-2026-53490, CVE-2026-156993, CVE-2026-156994", ["2.3.9"]],
     ["runc", "CVE-2026-41579", ["1.3.6", "1.4.3"]],
     ["runc", "CVE-2026-135844", ["1.5.4", "1.6.0"]],
+    // https://github.com/opencontainers/cgroups/pull/69
+    ["runc", "random crashes with cgroup v2 on kernels 6.17 to 7.1", ["1.4.4", "1.5.2"]],
+    // Pull requests 13214, 13444 and 13445, merged into the branch of 3.32 after 3.32.1.
+    ["calico", "a rare deadlock at Felix's start, and bugs of IP sets with nftables", ["3.32.2"], "3.32.0"],
     ["kubeRouter", "an image whose iptables adds the same rules without end", ["2.1.3"]],
     ["kubeRouter", "GHSA-v5mh-h5hx-7v92 (an admin API without a login, on port 50051)", ["2.6.0"]],
     ["localPathProvisioner", "CVE-2025-62878", ["0.0.34"]],
@@ -70,6 +84,15 @@ const ENDS_OF_LIFE: Partial<Record<Program, Readonly<Record<string, string>>>> =
   grafana: { "12.4": "2027-05-24" },
 };
 
+/** The downloads of the programs that hosts verify by a checksum. */
+const BINARIES: Partial<Record<Program, readonly (keyof typeof checksums)[]>> = {
+  kubernetes: ["kubeadm", "kubelet", "kubectl"],
+  etcd: ["etcd"],
+  containerd: ["containerd"],
+  runc: ["runc"],
+  cniPlugins: ["cni-plugins"],
+};
+
 /** The versions of a recorded cluster, without the pod networks and add-ons that it does not run. */
 export function versionsInUse({ settings, versions, addOns }: ClusterRecord): VersionsInUse {
   const cni = settings["network.cni"];
@@ -86,14 +109,19 @@ export function versionsInUse({ settings, versions, addOns }: ClusterRecord): Ve
 export function versionWarnings(versions: VersionsInUse, today: Date): VersionWarning[] {
   const all = warningsByProgram(versions, today);
   const shared = all.filter(
-    ({ likePinned, program, target }) => likePinned && !hasChecksums(program, target),
+    ({ likePinned, program, target }) => likePinned && checksumStep(program, target) !== undefined,
   );
   if (shared.length === 0) return all;
+  const edits = shared.flatMap(({ program, path, value }) => {
+    const better = betterWithChecksum(program, value);
+    return better === undefined ? [] : [`${path} "${better}"`];
+  });
+  const partly = edits.length > 0 ? `${edits.join(", ")} would mend some without that; ` : "";
   const together = {
     path: SEVERAL_VERSIONS,
     value: shared.map(({ program, value }) => `${program} ${value}`).join(", "),
     message: "have known faults, and the releases with all fixes need checksums from you",
-    cure: "see docs/operations/versions.md#faults-that-a-new-cluster-has-too",
+    cure: `${partly}see docs/operations/versions.md#faults-that-a-new-cluster-has-too`,
     likePinned: true,
   };
   return [...all.filter((one) => !shared.includes(one)), together];
@@ -151,27 +179,31 @@ function endOfLife(program: Program, version: string, day: string): string | und
 
 /** What to write to get the version of new clusters, or a later one with all fixes. */
 function adviceOf(program: Program, version: string, target: string, day: string): string {
-  const pinned = pinnedOf(program);
   if (endOfLife(program, target, day) !== undefined) return "write a later minor version, then pulumi up";
-  const key = missingChecksum(program, target);
-  if (key === undefined) return `write "${target}" or later, then pulumi up`;
-  const partly = byVersion(version, pinned) < 0 ? `; "${pinned}" has fewer fixes, and needs no checksum` : "";
+  const step = checksumStep(program, target);
+  if (step === undefined) return `write "${target}" or later, then pulumi up`;
+  const better = betterWithChecksum(program, version);
+  const partly = better === undefined ? "" : `; "${better}" has fewer fixes, and needs no checksum`;
+  return `write "${target}", and ${step}, then pulumi up${partly}`;
+}
+
+/** How to supply the checksums of a version; undefined if this release has them, or none is needed. */
+function checksumStep(program: Program, version: string): string | undefined {
+  if (program === "calico" && version !== ADVISED_CALICO) return `run ha charts tigera-operator@${version}`;
+  const missing = (BINARIES[program] ?? []).filter((binary) => !(version in checksums[binary]));
+  if (missing.length === 0) return undefined;
   return (
-    `write "${target}", and add the publisher's checksum to artifacts.checksums as ${key} ` +
-    `(pulumi preview names the file; a bundle needs that file instead), then pulumi up${partly}`
+    `add the publisher's checksum to artifacts.checksums as ${missing.map((binary) => `${binary}@${version}`).join(", ")} ` +
+    "(pulumi preview names the file; a bundle needs that file instead)"
   );
 }
 
-function hasChecksums(program: Program, version: string): boolean {
-  return missingChecksum(program, version) === undefined;
-}
-
-/** The key in `artifacts.checksums` that a version needs, as this release has no checksum of it. */
-function missingChecksum(program: Program, version: string): string | undefined {
-  const binary = program === "cniPlugins" ? "cni-plugins" : program;
-  if (binary !== "etcd" && binary !== "containerd" && binary !== "runc" && binary !== "cni-plugins")
-    return undefined;
-  return pinnedSum(binary, version, "amd64") === undefined ? `${binary}@${version}` : undefined;
+/** The newest version of which this release has checksums, if it is later than this one and has fewer faults. */
+function betterWithChecksum(program: Program, version: string): string | undefined {
+  const [binary] = BINARIES[program] ?? [];
+  const newest = binary && Object.keys(checksums[binary]).toSorted(byVersion).at(-1);
+  if (newest === undefined || byVersion(version, newest) >= 0) return undefined;
+  return faultsOf(program, newest).length < faultsOf(program, version).length ? newest : undefined;
 }
 
 /** The version of new clusters. */

@@ -28,7 +28,13 @@ describe("warnings about versions", () => {
     [{ containerd: "2.3.4" }, /CVE-2026-53495.*CVE-2026-95839.*"2.3.9"/],
     [{ containerd: "2.4.1" }, /faults: CVE-2026-95839.*"2.4.2"/],
     [{ runc: "1.4.3" }, /faults: CVE-2026-135844.*"1.5.4".*runc@1.5.4/],
-    [{ etcd: "3.6.9" }, /CVE-2026-73500.*"3.6.14"/],
+    [{ etcd: "3.6.9" }, /CVE-2026-73500.*"3.6.18".*"3.6.17" has fewer fixes/],
+    [{ etcd: "3.6.14" }, /snapshot.*defragmentation.*etcd@3.6.18/],
+    [{ etcd: "3.6.17" }, /faults: [^;]*defragmentation. write.*pulumi up: docs/],
+    [{ runc: "1.5.1" }, /kernels.*"1.5.3" has fewer fixes/],
+    [{ runc: "1.5.3" }, /faults: CVE-2026-135844. write/],
+    [{ kubernetes: "1.36.4" }, /"1.36.7".*kubeadm@1.36.7, kubelet@1.36.7, kubectl@1.36.7/],
+    [{ calico: "3.32.1" }, /Felix.*"3.32.2".*ha charts tigera-operator@3.32.2/],
     [{ etcd: "3.7.0" }, /CVE-2026-73500.*"3.7.1"/],
     [{ calico: "3.31.7" }, /end of life.*"3.32.1"/],
     [{ kubernetes: "1.35.8" }, /^kubernetesVersion 1.35.8 .*CVE-2026-26018.*CoreDNS.*"1.36.4"/],
@@ -46,8 +52,8 @@ describe("warnings about versions", () => {
   });
 
   it("begin on the day after the end of life", () => {
-    assert.equal(warnings({ kubernetes: "1.36.4" }, "2027-06-28"), "");
-    assert.match(warnings({ kubernetes: "1.36.4" }, "2027-06-29"), /^kubernetesVersion .*on 2027-06-28/);
+    assert.equal(warnings({ kubernetes: "1.36.7" }, "2027-06-28"), "");
+    assert.match(warnings({ kubernetes: "1.36.7" }, "2027-06-29"), /^kubernetesVersion .*on 2027-06-28/);
   });
 
   for (const [program, version] of [
@@ -83,6 +89,18 @@ describe("warnings about versions", () => {
     ]);
     assert.deepEqual(about({ containerd: "2.3.4" }), ["versions.containerd 2.3.4"]);
     assert.deepEqual(about({ containerd: "2.3.7" }, "2030-01-01"), ["versions.containerd 2.3.7"]);
+  });
+
+  it("take one line for a new cluster, which offers the versions that need no checksum", () => {
+    const lines = (versions: object, architecture = "amd64") => {
+      const record = recordOf({ architecture, versions: { calico: ADVISED_CALICO, ...versions } });
+      return versionWarnings(versionsInUse(readRecord(record)), new Date(DAY))
+        .map(({ cure }) => cure)
+        .join("\n");
+    };
+    assert.match(lines({}), /^versions.etcd "3.6.17", versions.runc "1.5.3" .*$/);
+    for (const architecture of ["amd64", "arm64"])
+      assert.match(lines({ etcd: "3.6.17", runc: "1.5.3" }, architecture), /^see docs\S+$/);
   });
 
   it("advise no version whose life has ended too", () => {
