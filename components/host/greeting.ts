@@ -6,7 +6,7 @@ export const MARK = "ha-kubernetes-output-begins";
 /** Most bytes of a greeting that are kept for messages. */
 const KEPT = 4096;
 
-/** Passes on what a command prints after the line {@link MARK}. */
+/** Passes on what a command prints after the line {@link MARK}, at which it emits "marked". */
 export class WithoutGreeting extends Transform {
   /** Whether the mark came: the login shell has run the command. */
   marked = false;
@@ -26,6 +26,7 @@ export class WithoutGreeting extends Transform {
     const all = Buffer.concat([this.before, chunk]);
     const at = all.indexOf(`${MARK}\n`);
     this.marked = at >= 0;
+    if (this.marked) this.emit("marked");
     this.before = this.marked ? all.subarray(0, at) : all.subarray(-KEPT);
     return next(null, this.marked ? all.subarray(at + MARK.length + 1) : undefined);
   }

@@ -51,15 +51,19 @@ export class Remote {
   private ended = false;
   /** What the login shell printed before the last command. */
   private greeting = "";
+  /** Connections on which a command has started. */
+  private readonly working = new WeakSet<Client>();
 
   /**
    * @param key private ssh key; default: the ssh agent of SSH_AUTH_SOCK
    * @param connectMs timeout of a connection in milliseconds, from the first packet to the accepted key
+   * @param startMs the same for the start of its first command; a broken logind delays that by 25 s
    */
   constructor(
     readonly host: HostSpec,
     private readonly key?: string,
     private readonly connectMs = 10_000,
+    private readonly startMs = 30_000,
   ) {}
 
   /** Runs a shell command as root; returns its standard output without the last newline. */
@@ -67,15 +71,19 @@ export class Remote {
     const client = await this.client();
     const root = this.host.ssh.user === "root" ? "" : "sudo -n ";
     const direct = options.hostProxy === true ? "" : `${DIRECT}; `;
-    return new Promise((resolve, reject) =>
+    const filter = new WithoutGreeting().once("marked", () => this.working.add(client));
+    let timer: NodeJS.Timeout | undefined;
+    return new Promise<string>((resolve, reject) => {
+      // Only a connection that has never worked is given up, as its end would cut off the commands that run on it.
+      timer = setTimeout(() => this.working.has(client) || reject(this.giveUp(client)), this.startMs).unref();
       client.exec(
         `echo ${MARK}; ${root}bash -c ${shellQuote(`${PATH}; ${direct}${command}`)}`,
         (error, channel) => {
           if (error) reject(new RemoteError(this.host.name, undefined, error.message));
-          else this.transfer(channel, options).then(resolve, reject);
+          else this.transfer(channel, filter, options).then(resolve, reject);
         },
-      ),
-    );
+      );
+    }).finally(() => clearTimeout(timer));
   }
 
   /**
@@ -135,7 +143,24 @@ export class Remote {
     this.close();
   }
 
-  private async transfer(channel: ClientChannel, options: RunOptions): Promise<string> {
+  /** Ends the connection to a host that hangs. As after a denied login, further commands fail at once until {@link close}. */
+  private giveUp(client: Client): LoginError {
+    const error = new LoginError({
+      seen: `${this.host.name}: it takes the login, but starts no command within ${this.startMs / 1000} s. Likely cause: a disk or a mount hangs, or its memory is exhausted`,
+      next: "look at its console, and reset it if it hangs there too",
+    });
+    this.close();
+    client.destroy();
+    this.clients = Promise.reject(error);
+    this.clients.catch(() => undefined);
+    return error;
+  }
+
+  private async transfer(
+    channel: ClientChannel,
+    filter: WithoutGreeting,
+    options: RunOptions,
+  ): Promise<string> {
     const lastLines: string[] = [];
     const errors = createInterface({ input: channel.stderr }).on("line", (line) => {
       lastLines.push(line);
@@ -154,7 +179,6 @@ export class Remote {
         next();
       },
     });
-    const filter = new WithoutGreeting();
     const written = pipeline(channel, filter, options.output ?? collected, { end: true });
     // Awaited below, after the exit code: if the command fails, its error says more than this one.
     written.catch(() => undefined);

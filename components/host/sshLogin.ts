@@ -12,6 +12,14 @@ const ALIVE_MS = 5_000;
 /** There is no ssh connection to a host. Its services may run nevertheless. */
 export class UnreachableError extends AdvisedError {}
 
+/** A machine answers at a host's address, but not with its host key. */
+export class HostKeyError extends UnreachableError {}
+
+/** What to do about a {@link HostKeyError}. */
+export const VERIFY_HOST_KEY =
+  "read its key on its console: cat /etc/ssh/ssh_host_*_key.pub. If that is the config's, another machine has its address. " +
+  "Otherwise put the old key back, or write the new one into its entry, after which pulumi up takes the host for reinstalled";
+
 /** A host or its jump host has proven its host key, and lets nobody in or runs no command. It is not dead. */
 export class LoginError extends AdvisedError {}
 
@@ -68,14 +76,7 @@ function handshake(
       if (level === "agent") agentProblem = message;
       else if (proven && level !== "client-timeout")
         reject(loginError(name, ssh, message, loginCause(privateKey !== undefined, agentProblem)));
-      else
-        reject(
-          unreachable(
-            name,
-            ssh,
-            otherKey ? "host key mismatch: it shows another host key than the config's" : message,
-          ),
-        );
+      else reject(otherKey ? hostKeyError(name, ssh) : unreachable(name, ssh, message));
     };
     // Otherwise the small packets of each command wait 40 ms for an acknowledgement.
     client.once("connect", () => client.setNoDelay(true));
@@ -108,6 +109,13 @@ function loginError(name: string, ssh: SshEndpoint, reason: string, cause: strin
   return new LoginError({
     seen: `${name}: ${ssh.address} answers, but denies the login as ${ssh.user}: ${reason}. Likely cause: ${cause}`,
     next: sshCommand(ssh),
+  });
+}
+
+function hostKeyError(name: string, ssh: SshEndpoint): HostKeyError {
+  return new HostKeyError({
+    seen: `${name}: no ssh connection to ${ssh.address}: host key mismatch: it shows another host key than the config's`,
+    next: VERIFY_HOST_KEY,
   });
 }
 

@@ -75,7 +75,7 @@ async function askMember(from: Inspector, { etcdFiles, factor }: Scope, address:
   const curl = `curl -sS --fail-early -m ${5 * factor} -w '\\n' ${files.join(" ")} ${url}/health ${url}/metrics`;
   const text = await attempt(
     from.run(
-      `[ ! -r ${shellQuote(etcdFiles.key)} ] || ${curl} 2>&1 | sed -nE '1p; /^etcd_(server|mvcc_db)_/p'`,
+      `[ ! -r ${shellQuote(etcdFiles.key)} ] || ${curl} 2>&1 | sed -nE '1p; /^etcd_(server|mvcc_db)_|^process_start|^etcd_(disk|network)_.*_seconds_(sum|count)/p'`,
     ),
   );
   return text instanceof Error ? [text.message] : text === "" ? [] : [text];

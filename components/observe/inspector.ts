@@ -4,6 +4,7 @@ import { API_SERVER_PORT } from "../spec/wellKnown";
 import { firstThatRuns, Hosts, reconnecting } from "./hosts";
 import { ApiError, type Kube } from "./kube";
 import type { Observation } from "./observation";
+import { apiIsReady } from "./providers";
 import type { RunningCluster } from "./runningCluster";
 
 /** A value, or why it could not be read. */
@@ -33,13 +34,16 @@ export async function inspecting<T>(
   const hosts = new Hosts(cluster.hosts.access);
   const kubeconfig = "/etc/kubernetes/admin.conf";
   let contact: Promise<{ remote: Remote }> | undefined;
+  // A node whose API server is ready reaches a quorum of etcd. One that is cut off would take all others for dead.
+  const bestContact = (): Promise<{ remote: Remote }> =>
+    firstThatRuns(hosts.masters, apiIsReady).catch(() => firstThatRuns(hosts.masters, () => "true"));
   try {
     return await work({
       kube,
       kubeconfig,
       async run(command, input = "") {
         try {
-          const { remote } = await (contact ??= firstThatRuns(hosts.masters, () => "true"));
+          const { remote } = await (contact ??= bestContact());
           return await reconnecting(remote, remote.run(command, { input }));
         } catch (error) {
           if (!(error instanceof RemoteError) || error.code === undefined) contact = undefined;

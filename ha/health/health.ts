@@ -4,11 +4,12 @@ import { expectedOf } from "../../components/resources/checks/expected";
 import { findingsTable, verdictOf } from "../../components/resources/checks/findings";
 import { checkOnce } from "../../components/resources/checks/runChecks";
 import { RELEASE } from "../../components/release";
+import { timeoutOf } from "../../components/spec/timeoutFactor";
 import { lastDrill } from "../drill/lastDrill";
 import { advisoryFindings } from "./advisories";
 import { findCauses, withNames, type Cause } from "./causes";
 import { judgeKubeconfig } from "./certificates";
-import { askHost } from "./hostFacts";
+import { askHost, FACTS_SECONDS } from "./hostFacts";
 import { runOf, wantedOf, withHosts, type Hosts } from "../shared/hosts";
 import { judgeHosts } from "./judgeHosts";
 import { rotationFindings } from "./rotation";
@@ -64,7 +65,7 @@ async function check(hosts: Hosts, progress: Progress, { kubeconfig, builtWith }
     `check ${access.hosts.length} hosts and the cluster`,
     () =>
       Promise.all([
-        hosts.each((remote) => askHost(remote, access.endpoint.address)),
+        hosts.each((remote) => askHost(remote, access.endpoint.address, timeoutOf(access, FACTS_SECONDS))),
         inspecting(running, (from) => checkOnce(from, expected)),
         rotationFindings(hosts),
       ]),

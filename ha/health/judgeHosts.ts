@@ -1,4 +1,4 @@
-import { sshCommand } from "../../components/host/sshLogin";
+import { sshCommand, VERIFY_HOST_KEY } from "../../components/host/sshLogin";
 import type { Access } from "../../components/access";
 import type { Finding } from "../../components/resources/checks/findings";
 import { judgeCertificates } from "./certificates";
@@ -26,7 +26,7 @@ export function judgeHosts(access: Access, facts: readonly HostFacts[], now = Da
   return [
     hosts(unreachable, facts),
     services(answering),
-    disks(answering),
+    readOnly(answering) ?? disks(answering),
     clocks(answering),
     ...judgeCertificates(answering),
     ...(facts.some(({ host }) => hasRole(host, "loadbalancer")) ? balancers(access, answering) : []),
@@ -46,7 +46,9 @@ function hosts(unreachable: readonly HostFacts[], all: readonly HostFacts[]): Fi
   return fail(
     "hosts",
     `unreachable: ${names(silent)} (${reason})${alive.length > 0 ? `; ${unread}` : ""}`,
-    `switch the host on, or look at its console; then: ${ssh(first)} uptime; if it is permanently lost: docs/operations/dead-host.md`,
+    first.otherKey === true
+      ? VERIFY_HOST_KEY
+      : `switch the host on, or look at its console; then: ${ssh(first)} uptime; if it is permanently lost: docs/operations/dead-host.md`,
   );
 }
 
@@ -66,6 +68,19 @@ function services(facts: readonly HostFacts[]): Finding {
     first.unit === "etcd" && first.one.units["etcd"] !== "inactive"
       ? `ha etcd rejoin ${first.one.host.name}, if its log says that its data is damaged or gone: ${ssh(first.one)} ${log}`
       : `${ssh(first.one)} 'systemctl start ${first.unit}; ${log}'`,
+  );
+}
+
+function readOnly(facts: readonly HostFacts[]): Finding | undefined {
+  const first = facts.find((one) => one.readOnly.length > 0);
+  const paths = facts.flatMap((one) => one.readOnly.map((path) => `${path} of ${one.host.name}`));
+  return (
+    first &&
+    fail(
+      "disks",
+      `read-only: ${listed(paths)}`,
+      `${ssh(first)} journalctl -k -p err -n 30; repair the disk or its file system, then reboot the host`,
+    )
   );
 }
 

@@ -14,6 +14,12 @@ host_facts() {
   # One line for each file system, however often it is mounted.
   { df --output=source,pcent,target /var/lib /var/lib/* /var/log 2>/dev/null || true; } | sed 1d | sort -u -k 1,1 |
     while read -r _ percent folder; do fact disk "$folder" "${percent%\%}"; done
+  for folder in /var/lib/{kubelet,containerd,etcd,ha-kubernetes} /var/log /etc/kubernetes; do
+    # After an error of its disk, ext4 of newer kernels keeps the option rw, and adds this one.
+    if [ -d "$folder" ] && [[ ! -w $folder || $(findmnt -no OPTIONS -T "$folder") = *emergency_ro* ]]; then
+      fact read-only "$folder"
+    fi
+  done
   certificates_here /etc/kubernetes/admin.conf "$KUBELET_KUBECONFIG"
   if kubelet_embeds_certificate; then
     fact kubelet certificate embedded

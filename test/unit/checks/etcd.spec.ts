@@ -1,4 +1,4 @@
-import { itFinds, member, type FakeCluster } from "./fakeCluster";
+import { itFinds, member, NOW, type FakeCluster } from "./fakeCluster";
 
 describe("the checks of etcd", () => {
   const etcd = "10.0.0.1,10.0.0.2,10.0.0.3";
@@ -12,6 +12,12 @@ describe("the checks of etcd", () => {
   const size = (gigabytes: number) =>
     answers(
       `${member()}etcd_server_quota_backend_bytes 8e+09\netcd_mvcc_db_total_size_in_bytes ${gigabytes}e+09\netcd_mvcc_db_total_size_in_use_in_bytes 1.6e+09\n`,
+    );
+  const elections = (count: number, days: number) =>
+    answers(
+      `${member()}etcd_server_leader_changes_seen_total ${count}\nprocess_start_time_seconds ${NOW / 1000 - days * 86400}\n` +
+        "etcd_disk_wal_fsync_duration_seconds_sum 9\netcd_disk_wal_fsync_duration_seconds_count 100\n" +
+        'etcd_network_peer_round_trip_time_seconds_sum{To="a"} 0.3\netcd_network_peer_round_trip_time_seconds_count{To="a"} 100\n',
     );
   const listing =
     (...learners: boolean[]) =>
@@ -29,6 +35,18 @@ describe("the checks of etcd", () => {
     ["name a member without a leader", "fail etcd: 10.0.0.2: knows no leader", answers('{"health":"true"}')],
     ["fail for a full database", "fail etcd-space: the database reached its quota", answers(FULL, FULL)],
     ["count its members as healthy", "ok etcd: 3 of 3", answers(FULL, FULL)],
+    [
+      "warn of many elections",
+      /^warn etcd-leader: .*900 .*10\.0\.0\.2: disk 90\.0 ms, peers 3\.0 ms/,
+      elections(900, 300),
+    ],
+    ["accept those of a year's reboots", "ok etcd-leader", elections(60, 365)],
+    ["accept those of a fresh upgrade", "ok etcd-leader", elections(6, 0.01)],
+    [
+      "advise a rejoin for a member that was rolled back",
+      /^fail etcd: .*rolled back.*ha etcd rejoin/,
+      answers(DEAD),
+    ],
     ["accept half of the quota", "ok etcd-space: the database fills 50 %", size(4)],
     [
       "warn from 80 % on",

@@ -9,7 +9,7 @@ import type { Finding } from "../../../components/resources/checks/findings";
 import { runChecks, checkOnce } from "../../../components/resources/checks/runChecks";
 
 /** The cluster's time, which is far from this machine's. */
-const NOW = Date.parse("2020-06-01T00:00:00Z");
+export const NOW = Date.parse("2020-06-01T00:00:00Z");
 
 export const ago = (seconds: number): string => new Date(NOW - seconds * 1000).toISOString();
 

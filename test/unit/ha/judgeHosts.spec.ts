@@ -72,6 +72,13 @@ describe("judgeHosts", () => {
     });
   });
 
+  it("names a directory that has turned read-only, with its host", () => {
+    assert.match(
+      judged(replaced("m2", /^/, "read-only\t/var/lib/kubelet\n"))["disks"]!,
+      /^fail read-only: \/var\/lib\/kubelet of m2/,
+    );
+  });
+
   it("names an unreachable host, a failed service and a wrong clock", () => {
     const unreachable = judged(undefined, {
       error: "e2: no ssh connection to 192.168.10.202: timeout. Next: ssh",
