@@ -4,6 +4,9 @@ import { DEFAULT_KUBERNETES_VERSION, PINNED_VERSIONS } from "../../../components
 import { API_SERVER_PORT } from "../../../components/spec/wellKnown";
 import type { Setting, Site } from "../site";
 
+/** The words of k0s and Kubespray for a pod network that the site brings itself. */
+const OWN_NETWORK = /^(custom|custom_cni|cni|none)$/;
+
 /** Collects what is taken from another tool's file, and what is not. */
 export class Carried {
   readonly settings: Setting[] = [];
@@ -72,12 +75,12 @@ export class Carried {
    * taken as with kube-proxy, so that the config builds a cluster.
    */
   takeCniWithoutProxy(from: string, name: string, proxyFrom: string): void {
-    if (!/^(custom|custom_cni|cni|none)$/.test(name)) {
+    if (!OWN_NETWORK.test(name)) {
       this.takeCni(from, name);
       const keys = "network.cni: none and network.proxyMode: none";
       this.leave(
         proxyFrom,
-        `the cluster runs kube-proxy; for a pod network of your own that replaces it, write ${keys}`,
+        `the site has no kube-proxy, but the new cluster runs it; for a pod network of your own that replaces it, write ${keys}`,
       );
       return;
     }
@@ -89,11 +92,15 @@ export class Carried {
     );
   }
 
-  /** Takes the pod network. Any other than kube-router becomes Calico. */
+  /** Takes the pod network. Any other than kube-router or the site's own becomes Calico. */
   takeCni(from: string, name: string | undefined): void {
     if (name === undefined || name === "calico") return;
     if (/^kube-?router$/.test(name)) this.take(from, "network.cni", "kube-router");
-    else this.leave(from, `${name} becomes Calico; to install your own pod network, write network.cni: none`);
+    else if (OWN_NETWORK.test(name)) {
+      this.take(from, "network.cni", "none");
+      this.lose("a pod network, until your program installs one (docs/networks.md)", from);
+    } else
+      this.leave(from, `${name} becomes Calico; to install your own pod network, write network.cni: none`);
   }
 
   /** Takes Calico's tunnel. @param mode when it is used, in Calico's words */

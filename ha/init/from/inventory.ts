@@ -9,6 +9,8 @@ export type Variables = Record<string, unknown>;
 interface Group {
   readonly hosts: Set<string>;
   readonly children: Set<string>;
+  /** Groups whose hosts get this group's variables, without becoming members of it or of the groups above it. */
+  readonly guests: Set<string>;
   readonly variables: Variables;
 }
 
@@ -33,7 +35,12 @@ export class Inventory {
 
   /** The group of a name, which is created if it is new. */
   group(name: string): Group {
-    const group = this.groups.get(name) ?? { hosts: new Set(), children: new Set(), variables: {} };
+    const group = this.groups.get(name) ?? {
+      hosts: new Set(),
+      children: new Set(),
+      guests: new Set(),
+      variables: {},
+    };
     this.groups.set(name, group);
     return group;
   }
@@ -68,7 +75,7 @@ export class Inventory {
 
   /** Whether a host is in a group, or in one of its children. */
   isIn(host: string, name: string, above: readonly string[] = []): boolean {
-    if (above.includes(name)) throw new Error(`the inventory's group ${name} is a child of itself`);
+    if (above.includes(name)) throw cycleAt(name);
     const group = this.groups.get(name);
     if (group === undefined) return false;
     return (
@@ -76,9 +83,18 @@ export class Inventory {
     );
   }
 
+  /** Whether a group is another one, or anywhere above it. */
+  contains(name: string, other: string): boolean {
+    const below = new Set([name]);
+    for (const one of below) for (const child of this.groups.get(one)?.children ?? []) below.add(child);
+    return below.has(other);
+  }
+
   /** A host's variables by Ansible's precedence: a child group wins over its parent, a file over the inventory, the host over its groups. */
   variablesOf(host: string): Variables {
-    const own = [...this.groups.keys()].filter((name) => name !== "all" && this.isIn(host, name)).sort();
+    const applies = (name: string): boolean =>
+      [name, ...this.group(name).guests].some((one) => this.isIn(host, one));
+    const own = [...this.groups.keys()].filter((name) => name !== "all" && applies(name)).sort();
     const groups = ["all", ...own.sort((a, b) => this.depth(a) - this.depth(b))];
     return [
       ...groups.map((name) => this.group(name).variables),
@@ -88,11 +104,12 @@ export class Inventory {
     ].reduce((all, more) => ({ ...all, ...more }));
   }
 
-  private depth(name: string): number {
+  private depth(name: string, below: readonly string[] = []): number {
+    if (below.includes(name)) throw cycleAt(name);
     const parents = [...this.groups].filter(
       ([parent, { children }]) => parent !== "all" && children.has(name),
     );
-    return 1 + Math.max(0, ...parents.map(([parent]) => this.depth(parent)));
+    return 1 + Math.max(0, ...parents.map(([parent]) => this.depth(parent, [...below, name])));
   }
 
   private fromFiles(name: string): Variables {
@@ -108,6 +125,12 @@ export class Inventory {
     this.files.set(name, variables);
     return variables;
   }
+}
+
+function cycleAt(name: string): Error {
+  return new Error(
+    `the inventory's group ${name} is a child of itself. Next: remove it from the children of the groups below it`,
+  );
 }
 
 function entries(value: unknown, what: string): [string, unknown][] {

@@ -6,6 +6,7 @@ import { Carried } from "./carried";
 import { isVault } from "./files";
 import type { Inventory, Variables } from "./inventory";
 import { Keys, textOf } from "./keys";
+import { readDns } from "./kubesprayDns";
 import { isWorthListing, readFeatures } from "./kubesprayFeatures";
 import { readNetwork } from "./kubesprayNetwork";
 import { readEndpoint, readSettings } from "./kubesprayVariables";
@@ -71,6 +72,7 @@ export function kubespraySite(inventory: Inventory, file: string): Site {
   readNetwork(cluster, carried, unresolved);
   readSettings(cluster, carried);
   readFeatures(cluster, carried);
+  readDns(cluster, carried);
 
   const unreadByCluster = new Set(cluster.unread());
   const ofKubelet = Object.keys(common).filter((key) => OF_KUBELET.test(key) && !unreadByCluster.has(key));
@@ -105,9 +107,15 @@ export function kubespraySite(inventory: Inventory, file: string): Site {
 
 /** Kubespray's playbooks put all nodes into k8s_cluster, whose group_vars hold most settings; an inventory need not have that group. */
 function completeGroups(inventory: Inventory): void {
+  const cluster = inventory.group("k8s_cluster");
+  // Below the group of a role, a new child would get that role, or close a cycle.
+  const givesRole = GROUPS.some(([, names]) => names.some((name) => inventory.contains(name, "k8s_cluster")));
   for (const [role, [current = "", ...earlier]] of GROUPS) {
-    for (const name of earlier) inventory.group(current).children.add(name);
-    if (role !== "etcd") inventory.group("k8s_cluster").children.add(current);
+    const { guests, children } = inventory.group(current);
+    for (const name of earlier) (inventory.contains(name, current) ? guests : children).add(name);
+    if (role === "etcd") continue;
+    for (const name of [current, ...earlier]) cluster.guests.add(name);
+    if (!givesRole) cluster.children.add(current);
   }
 }
 

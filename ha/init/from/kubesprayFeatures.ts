@@ -1,6 +1,8 @@
 import type { Carried } from "./carried";
 import type { Keys } from "./keys";
+import { DNS_VARIABLES } from "./kubesprayDns";
 import { readMetallb } from "./kubesprayMetallb";
+import { CILIUM_VARIABLES } from "./kubesprayNetwork";
 
 /** What Kubespray installs and the new cluster lacks: its switch, the variables that only tune it, and what the site loses. */
 const FEATURES: readonly (readonly [on: string, tuning: RegExp, lost: string])[] = [
@@ -87,6 +89,7 @@ export function readFeatures(keys: Keys, carried: Carried): void {
     if (keys.isOn(on)) carried.lose(lost, on);
     else if (on === ON_BY_DEFAULT && keys.peek(on) === undefined) carried.lose(lost, "Kubespray's default");
   }
+  readShutdown(keys, carried);
   for (const name of ALWAYS_ON) keys.get(name);
   const runtime = keys.text("container_manager") ?? "containerd";
   if (runtime !== "containerd") carried.leave("container_manager", `${runtime} becomes containerd`);
@@ -98,10 +101,23 @@ export function readFeatures(keys: Keys, carried: Carried): void {
     carried.lose("downloads from your own server, until you write artifacts.baseUrl", "files_repo");
 }
 
+/** Kubespray turns the kubelet's graceful node shutdown on, and the config has no key for it. */
+function readShutdown(keys: Keys, carried: Carried): void {
+  const name = "kubelet_shutdown_grace_period";
+  const period = keys.text(name);
+  keys.get(`${name}_critical_pods`);
+  if (/^0[0hms]*$/.test(period ?? "")) return;
+  carried.lose(
+    `${period ?? "60s"} for pods to end at a host's shutdown; drain the node first, as ha reboot does`,
+    period === undefined ? `Kubespray's default ${name}` : name,
+  );
+}
+
 /** Whether a variable that nothing has read is worth a look by the operator. @param value as the inventory has it */
 export function isWorthListing(name: string, value: unknown): boolean {
   // A switch is unread where it is a template, or differs between hosts.
   if (FEATURES.some(([on]) => on === name)) return true;
+  if ([...DNS_VARIABLES, ...CILIUM_VARIABLES].includes(name)) return true;
   if (typeof value === "string" && SAMPLE[name]?.toLowerCase() === value.toLowerCase()) return false;
   // The sample's template, which is empty unless another variable is set.
   if (name === "kube_proxy_nodeport_addresses" && typeof value === "string")

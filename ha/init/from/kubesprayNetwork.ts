@@ -7,6 +7,27 @@ const NETWORKS = [
   ["kube_service_addresses", "network.serviceCidr", "10.233.0.0/18"],
 ] as const;
 
+/** The switch of each pod network with which Kubespray leaves kube-proxy out (its kubeadm_init_phases_skip). */
+const REPLACES_PROXY = new Map([
+  ["cilium", "cilium_kube_proxy_replacement"],
+  ["calico", "calico_bpf_enabled"],
+  ["kube-router", "kube_router_run_service_proxy"],
+]);
+
+/** What Cilium does besides connecting pods, so that the change to Calico does not tell its loss. */
+const OF_CILIUM = {
+  cilium_l2announcements: "Cilium's announcements of Services' addresses, until you write metallb.addresses",
+  cilium_loadbalancer_ip_pools: "Cilium's addresses for Services, until you write metallb.addresses",
+  cilium_enable_bgp_control_plane: "Cilium's announcements by BGP",
+  cilium_encryption_enabled: "the encryption of pod traffic by Cilium",
+  cilium_gateway_api_enabled: "Cilium's controller for the Gateway API",
+  cilium_enable_host_firewall: "Cilium's firewall for hosts",
+  cilium_enable_hubble: "Hubble, which shows the traffic of pods",
+};
+
+/** The variables for those features. */
+export const CILIUM_VARIABLES: readonly string[] = Object.keys(OF_CILIUM);
+
 /** Takes the pod and Service networks. @param unresolved variables that the inventory sets to something that can't be read */
 export function readNetwork(keys: Keys, carried: Carried, unresolved: ReadonlySet<string>): void {
   for (const [name, path, value] of NETWORKS) {
@@ -19,11 +40,19 @@ export function readNetwork(keys: Keys, carried: Carried, unresolved: ReadonlySe
 
   const plugin = keys.text("kube_network_plugin") ?? "calico";
   const mode = keys.text("kube_proxy_mode");
-  if (keys.isOn("kube_proxy_remove")) {
-    carried.takeCniWithoutProxy("kube_network_plugin", plugin, "kube_proxy_remove");
+  // "strict" is the word of Cilium's earlier releases.
+  const [noProxy] = ["kube_proxy_remove", REPLACES_PROXY.get(plugin)].filter(
+    (name) => name !== undefined && (keys.isOn(name) || keys.text(name) === "strict"),
+  );
+  if (noProxy !== undefined) {
+    carried.takeCniWithoutProxy("kube_network_plugin", plugin, noProxy);
   } else {
     carried.takeCni("kube_network_plugin", plugin);
     carried.takeProxyMode(`${mode ? "" : "Kubespray's default "}kube_proxy_mode`, mode ?? "ipvs");
+  }
+  for (const [name, lost] of Object.entries(OF_CILIUM)) {
+    const used = keys.isOn(name) || Array.isArray(keys.get(name));
+    if (used && plugin === "cilium") carried.lose(lost, name);
   }
   if (plugin === "calico") readTunnel(keys, carried);
   if (plugin === "calico" && keys.isOn("peer_with_router")) readPeers(keys, carried);

@@ -129,13 +129,13 @@ describe("ha init --from", () => {
     );
     assert.deepEqual(
       [spec.profile, spec.versions.kubernetes, spec.endpoint.address, spec.network.cni, spec.network.podCidr],
-      ["compact", "1.36.3", "192.168.10.100", "calico", "10.32.0.0/16"],
+      ["compact", "1.36.3", "192.168.10.100", "none", "10.32.0.0/16"],
     );
     for (const name of [
       "spec.hosts[4]",
       "ssh.keyPath",
       "--token",
-      "network.cni: none",
+      "a pod network, until",
       "Helm release cilium",
     ])
       assert(lost.includes(name), `${name} is not in: ${lost}`);
