@@ -13,6 +13,7 @@ import { messageOf } from "./shared/errors";
 import { addEtcd } from "./etcd/etcd";
 import { addHealth } from "./health/health";
 import { addInit } from "./init/init";
+import { addKubeconfig } from "./access/kubeconfig";
 import { addPlan } from "./plan/plan";
 import { addReboot } from "./reboot/reboot";
 import { addRebuild } from "./restore/rebuild";
@@ -44,6 +45,7 @@ Examples:
 addInit(program);
 addCheck(program);
 addPlan(program);
+addKubeconfig(program);
 addHealth(program);
 addDrift(program);
 addEtcd(program);

@@ -11,6 +11,8 @@ import { selectedStack } from "../shared/stack";
 import { table } from "../shared/table";
 import { clusterConfig, type Written } from "./clusterConfig";
 import { clusterName, knownHostsFiles, privateKeyOf, siteOf, type InitOptions } from "./options";
+import { addWorkflow, isInstalled, programNote } from "./projectFiles";
+import { ENTER_PASSPHRASE, planSetUp } from "./setUp";
 import { sharedKeys, type SharedKeys } from "./sharedKeys";
 import type { Site } from "./site";
 import { addCluster, checkStackFile, stackText } from "./stackFile";
@@ -24,7 +26,7 @@ export function addInit(program: Command): void {
   program
     .command("init")
     .description(
-      "write the config of a new cluster: reads the hosts' keys, names and sizes, and proposes roles",
+      "write the project and config of a new cluster: reads the hosts' keys, names and sizes, and proposes roles",
     )
     .argument("[hosts...]", "three or more hosts, each as [USER@]ADDRESS[:PORT]")
     .option("--vip <address>", "a free address in the hosts' subnet, for the API")
@@ -45,26 +47,52 @@ export function addInit(program: Command): void {
       "--known-hosts <file>",
       "host keys to trust; default: ~/.ssh/known_hosts, /etc/ssh/ssh_known_hosts",
     )
-    .option("--yes", "trust host keys that are not in known_hosts, without asking")
+    .option("--state <place>", "directory or URL for a new project's state; default: ask, or Pulumi's login")
+    .option("--workflow", "add the GitHub workflow that previews pull requests; without hosts, do only that")
+    .option("--yes", "ask nothing, and trust host keys that are not in known_hosts")
     .option("--dry-run", "print the config, and write no file")
     .addHelpText(
       "after",
       `
 It changes no host. It adds the cluster to Pulumi.STACK.yaml, and refuses a file that has one.
+Where there is no Pulumi.yaml, it also writes the project and creates the stack. It overwrites no file.
 
 Examples:
   $ ha init --vip 192.168.10.100 192.168.10.101 192.168.10.102 192.168.10.103
   $ ha --stack prod init --from inventory/prod/hosts.yaml`,
     )
-    .action((addresses: string[], _, command: Command) =>
-      init(addresses, command.optsWithGlobals<InitOptions>()),
-    );
+    .action(async (addresses: string[], _, command: Command) => {
+      // With a handler, the signal also can't end the process in the middle of a file.
+      process.once("SIGINT", interrupted);
+      try {
+        await init(addresses, command.optsWithGlobals<InitOptions>());
+      } finally {
+        process.off("SIGINT", interrupted);
+      }
+    });
+}
+
+function interrupted(): void {
+  process.stderr.write(
+    "\nha: interrupted; no host was changed. Next: run the same ha init again, which finishes the rest\n",
+  );
+  process.exit(130);
 }
 
 async function init(addresses: readonly string[], options: InitOptions): Promise<void> {
+  const workflow = options.workflow && !options.dryRun;
+  if (
+    workflow &&
+    addresses.length === 0 &&
+    (options.from ?? options.vip ?? options.loadBalancer) === undefined
+  ) {
+    process.stderr.write(addWorkflow());
+    return;
+  }
   const site = siteOf(addresses, options);
   const [knownHosts, privateKey] = [knownHostsFiles(options), privateKeyOf(options)];
-  const file = options.dryRun ? undefined : await fileOf(options);
+  const setUp = await planSetUp(options, site.name);
+  const file = options.dryRun ? undefined : (setUp?.file ?? (await fileOf(options)));
   const stack = options.stack ?? /^Pulumi\.(.+)\.ya?ml$/.exec(basename(file ?? ""))?.[1];
   const name = clusterName(options, site.name, stack && basename(stack));
   if (file !== undefined) checkStackFile(file);
@@ -84,11 +112,17 @@ async function init(addresses: readonly string[], options: InitOptions): Promise
   );
   const keySecret = privateKey === undefined ? undefined : KEY_SECRET;
   const written = clusterConfig({ ...site, name, hosts, keySecret });
+  // The cluster comes last, as a run that finds it refuses.
+  await setUp?.run();
+  if (workflow) process.stderr.write(addWorkflow());
   if (file === undefined) process.stdout.write(stackText(written.config));
   else addCluster(file, written.config);
   process.stderr.write(report(written, site, options));
   process.stderr.write(sharedReport(sharedKeys(shared, written.config)));
-  if (file !== undefined) process.stderr.write(`\nWrote ${file}. Review it, then:\n${nextSteps(options)}`);
+  if (file !== undefined)
+    process.stderr.write(
+      `${programNote()}\nWrote ${file}. Review it, then:\n${nextSteps(setUp ? { identity: options.identity } : options, file)}`,
+    );
 }
 
 async function fileOf({ configFile, stack }: InitOptions): Promise<string> {
@@ -97,11 +131,7 @@ async function fileOf({ configFile, stack }: InitOptions): Promise<string> {
       throw new Error(`the directory of --config-file ${configFile} does not exist`);
     return configFile;
   }
-  const ending = ["yaml", "yml"].find((one) => existsSync(`Pulumi.${one}`));
-  if (ending === undefined)
-    throw new Error(
-      "there is no Pulumi.yaml here. Next: run ha in the project's directory, or name a file by --config-file",
-    );
+  const ending = existsSync("Pulumi.yaml") ? "yaml" : "yml";
   // A stack's full name is ORGANIZATION/PROJECT/STACK.
   const file = `Pulumi.${basename(stack ?? (await selectedStack()))}.${ending}`;
   return join(new Project(WORKING_TREE).directory, file);
@@ -149,18 +179,24 @@ function list(lines: readonly string[]): string {
   return lines.map((line) => `- ${line}\n`).join("");
 }
 
-function nextSteps({ identity, stack, configFile }: InitOptions): string {
+function nextSteps({ identity, stack, configFile }: InitOptions, file: string): string {
+  const ha = isInstalled() ? "node_modules/.bin/ha" : "ha";
+  const locked =
+    /^encryptionsalt:/m.test(WORKING_TREE.read(file) ?? "") &&
+    (process.env["PULUMI_CONFIG_PASSPHRASE"] ?? process.env["PULUMI_CONFIG_PASSPHRASE_FILE"]) === undefined;
   const selection = [
     ...(stack === undefined ? [] : [` --stack ${shellQuote(stack)}`]),
     ...(configFile === undefined ? [] : [` --config-file ${shellQuote(configFile)}`]),
   ].join("");
   return [
+    ...(locked ? [`${ENTER_PASSPHRASE}     # type the passphrase`] : []),
     ...(stack === undefined ? [] : [`pulumi stack select --create ${shellQuote(stack)}`]),
     ...(identity === undefined
       ? []
       : [`pulumi config set${selection} --secret ha-kubernetes:${KEY_SECRET} <${shellQuote(identity)}`]),
-    `ha${selection} check`,
+    `${ha}${selection} check`,
     `pulumi up${selection}`,
+    `eval "$(${ha}${selection} kubeconfig)"`,
   ]
     .map((line) => `  ${line}\n`)
     .join("");

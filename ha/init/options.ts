@@ -24,6 +24,8 @@ export interface InitOptions extends StackSelection {
   readonly jump?: string;
   readonly identity?: string;
   readonly knownHosts?: string;
+  readonly state?: string;
+  readonly workflow?: true;
   readonly yes?: true;
   readonly dryRun?: true;
 }

@@ -12,6 +12,7 @@ import { addInit } from "../../../../ha/init/init";
 import { freePort, startSshd, type Sshd } from "../../../plugins/support/sshd";
 import { testFolder } from "../../support/folder";
 import { need, pend } from "../../support/programs";
+import { newProject } from "./newProject";
 
 /** Runs each command of a server in namespaces of its own, where it has a name and an address like a host. */
 function asHost(i: number): string {
@@ -120,6 +121,23 @@ describe("ha init", () => {
       [existsSync(join(folder(), "stacks", "Pulumi.office.yaml")), existsSync(file())],
       [true, false],
     );
+    assert.match(printed, /program of the project site is unchanged/);
+  });
+
+  it("makes a project and its stack where only the package is installed", async () => {
+    const leave = newProject(folder());
+    try {
+      const args = ["--state", "../state", "--workflow", ...targets()];
+      await assert.rejects(initWith([], args), /--yes/);
+      assert(!existsSync("Pulumi.yaml"));
+      await initWith([], ["--yes", ...args]);
+      assert.match(readFileSync("Pulumi.my-site.yaml", "utf8"), /^encryptionsalt: .*name: my-site/s);
+      assert(existsSync(".github/workflows/preview.yml"));
+      assert.match(printed, /pulumi up\n.*node_modules\/.bin\/ha kubeconfig/);
+      await assert.rejects(initWith([], ["--yes", ...args]), /describes a cluster already/);
+    } finally {
+      leave();
+    }
   });
 
   it("shows the fingerprints of unknown keys, and logs in nowhere without consent", async () => {
