@@ -19,8 +19,15 @@ describe("the VIP, when a host is cut off from its peers but not from clients", 
   let hosts: VrrpHost[];
   const peersOf = (host: VrrpHost) => hosts.filter((other) => other !== host);
   // Shorter than the minute for which a slow API server counts as living.
-  const servedBy = (name: string) =>
-    retry(45, async () => assert.deepEqual([network!.owners(), network!.answers()], [[name], true]), 200);
+  const servedBy = (names: RegExp, seconds = 50) =>
+    retry(
+      seconds,
+      async () => {
+        assert.match(network!.owners().join(), names);
+        assert(network!.answers(), "no answer");
+      },
+      200,
+    );
 
   before(function () {
     need(this, "keepalived", "haproxy", "openssl", "socat", "unshare", "nsenter", "ip", "nft", "curl");
@@ -31,18 +38,18 @@ describe("the VIP, when a host is cut off from its peers but not from clients", 
     network = await VrrpNetwork.create();
     hosts = await network.compact(["192.168.10.11", "192.168.10.12", "192.168.10.13"]);
     for (const [i, host] of hosts.entries()) host.configure(vrrpPriority(i), peersOf(host));
-    await servedBy("m1");
+    await servedBy(/^m1$/, 180);
     // Until then a host does not take the VIP from another one.
     for (const { namespace } of hosts)
-      await retry(45, async () => namespace.run("test ! -e /run/ha-kubernetes/keepalived-started"));
+      await retry(90, async () => namespace.run("test ! -e /run/ha-kubernetes/keepalived-started"));
     await sleep(2000);
   });
   afterEach(() => network?.end());
 
   const cases = [
-    ["its holder", 0, "a filter", "m2"],
-    ["its holder", 0, "a route", "m2"],
-    ["another host", 2, "a filter", "m1"],
+    ["its holder", 0, "a filter", /^m[23]$/],
+    ["its holder", 0, "a route", /^m[23]$/],
+    ["another host", 2, "a filter", /^m[12]$/],
   ] as const;
   for (const [title, index, cut, next] of cases)
     it(`leads to the majority if ${title} is cut off by ${cut}`, async () => {

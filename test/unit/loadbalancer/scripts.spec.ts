@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { need } from "../support/programs";
 
 const SCRIPTS = join(__dirname, "../../../components/resources/loadbalancer/scripts");
-const HEAD = "# pxname,svname,status,weight,check_status,last_chk,scur,lastchg,";
+const HEAD = "# pxname,svname,status,weight,check_status,last_chk,scur,lastchg,addr,";
 
 let folder: string;
 beforeEach(() => {
@@ -34,7 +34,7 @@ describe("api-live", () => {
   }
 
   before(function () {
-    need(this, "socat", "awk", "timeout");
+    need(this, "socat", "awk", "ip", "timeout");
   });
 
   const cases: [string, number, string[]][] = [
@@ -70,10 +70,12 @@ describe("api-live", () => {
     ["refuse connections", "DOWN,1,L4CON,Connection refused,,9", false],
   ];
   for (const [title, peer, cutOff] of peers)
-    it(`${cutOff ? "gives up" : "keeps"} the VIP for a server that is not ready while two others ${title}`, async () => {
-      const beside = (own: string) => live([own, peer, peer].map((state, i) => `apiservers,m${i},${state}`));
+    it(`${cutOff ? "gives up" : "keeps"} the VIP if its own server is not ready while two others ${title}`, async () => {
+      const beside = (own: string, address = "127.0.0.1") =>
+        live([`${own},${address}:6443`, peer, peer].map((state, i) => `apiservers,m${i},${state}`));
       for (const own of ["UP 3/4,1,L7TOUT,,,9", "UP 2/4,1,L7STS,,,9", "DOWN,1,L7TOUT,,,9"])
         assert.equal(await beside(own), cutOff ? 1 : 0, own);
+      assert.equal(await beside("DOWN,1,L7TOUT,,,9", "203.0.113.77"), 0, "the server of another host");
       for (const own of ["UP,1,L7OK,,,9", "DOWN,1,L6TOUT,,,9"]) assert.equal(await beside(own), 0, own);
     });
 

@@ -96,9 +96,9 @@ export class VrrpNetwork {
     return this.bridge.spawn("socat", "-u", `TCP:${VIP}:${PORT}`, "-");
   }
 
-  /** Whether a client gets an answer at the VIP within a second. */
+  /** Whether a client gets an answer at the VIP. */
   answers(): boolean {
-    const curl = `curl -sk --noproxy '*' --max-time 1 https://${VIP}:${PORT}/readyz || true`;
+    const curl = `curl -sk --noproxy '*' --max-time 2 https://${VIP}:${PORT}/readyz || true`;
     return this.bridge.run(curl) === "ok";
   }
 

@@ -19,8 +19,8 @@ read_servers() {
 # live: succeeds if an API server is up, or has been down for less than a minute and only takes too long for its checks, as overloaded ones do (L6TOUT,
 # L7TOUT), or passes them again (L7OK). A server that HAProxy has not checked yet (INI) does not count, although HAProxy reports it as UP. NOLB is one
 # that is about to end: without another one, a move of the VIP would not help.
-# A host that reaches only a minority of the control plane nodes is probably cut off, together with them. There a server that gives no answer to its
-# check, or a bad one, lacks etcd's quorum, and does not count from the first such check on. The kernel of a busy host still takes or refuses connections.
+# A control plane node that reaches only a minority of them is probably cut off: the kernel of a busy host still takes or refuses connections. If its
+# own API server then fails a check of /readyz, that lacks etcd's quorum, and does not count.
 # Closes the connections to servers that have failed. HAProxy's `on-marked-down shutdown-sessions` would also close those to overloaded ones, whose
 # clients would then overload the others.
 live() {
@@ -29,14 +29,19 @@ live() {
     { check = $column["check_status"]; servers++ }
     check ~ /INI/ { next }
     $column["status"] ~ /^(UP|NOLB)/ || ($column["status"] ~ /^DOWN/ && check ~ /L[67]TOUT|L7OK/ && $column["lastchg"] < 60) {
-      if (check ~ /L7TOUT|L7STS/) unready++; else living++
+      if (check ~ /L7TOUT|L7STS/) unready[$column["addr"]]; else living++
       next
     }
     $column["status"] !~ /^DOWN/ { next }
     check ~ /L4TOUT|L4CON|SOCKERR/ && $0 !~ /refused|reset/ { silent++ }
     $column["scur"] > 0 { commands = commands ";shutdown sessions server apiservers/" $column["svname"] }
     END {
-      if (living || (unready && 2 * silent <= servers)) state = "live"
+      for (address in unready) {
+        sub(/:.*/, "", address)
+        if (2 * silent > servers && system("ip -o address show to " address " | grep -q .") == 0) cut_off = 1
+        else slow++
+      }
+      if (living || (slow && !cut_off)) state = "live"
       print state commands
     }')
   case $state in *';'*) haproxy_ask "${state#*;}" >/dev/null || true ;; esac
