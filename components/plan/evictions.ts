@@ -13,8 +13,8 @@ export interface Workload {
 export interface LastPod {
   readonly workload: Workload;
   readonly pod: Pod;
-  /** Whether the drain has no other pod of the workload to evict. */
-  readonly alone: boolean;
+  /** All pods of the workload. */
+  readonly pods: readonly Pod[];
 }
 
 /** KIND NAMESPACE/NAME */
@@ -28,7 +28,7 @@ export function lastReadyPods(toEvict: readonly Pod[], all: readonly Pod[]): Las
   return byWorkload(all).flatMap(({ workload, pods }) => {
     const ready = pods.filter((pod) => pod.ready);
     if (!ready[0] || ready.some((pod) => !evicted.has(idOf(pod)))) return [];
-    return [{ workload, pod: ready[0], alone: pods.filter((pod) => evicted.has(idOf(pod))).length === 1 }];
+    return [{ workload, pod: ready[0], pods }];
   });
 }
 

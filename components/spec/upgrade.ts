@@ -18,7 +18,7 @@ export const upgradeSchema = z
       .optional()
       .meta(
         about(
-          "Time for the pods of a node to end when `pulumi up` drains it; `ha reboot` uses the default.",
+          "Time for the pods of a node to end when `pulumi up` drains it, and as much again for blocked pods before; `ha reboot` uses the default.",
           "300",
         ),
       ),

@@ -14,6 +14,9 @@ import { evict, PAUSE_MS, refusal, toAcceptOutage, waitReporter, type Drain } fr
 /** Seconds for the detachment of volumes. A kubelet reports every 10 s which ones it no longer uses. */
 const DETACH_SECONDS = 120;
 
+/** A pod that has ended, and is still there a day after its deletion, is a leftover for which no drain waits. */
+const LEFTOVER_MS = 86_400_000;
+
 /** What keeps pods on their nodes. */
 interface Obstacle {
   readonly why: string;
@@ -26,11 +29,9 @@ interface Obstacle {
 export async function evictPods(kube: Kube, job: Drain): Promise<void> {
   const pods = await podsToEnd(kube, job.nodes);
   const budgets = await readBudgets(kube);
-  const last = new Set(
-    (await podsToKeep(kube, pods)).filter(({ alone }) => alone).map(({ pod }) => idOf(pod)),
-  );
+  const atRisk = new Set((await podsToKeep(kube, pods)).flatMap((last) => last.pods.map(idOf)));
   const blocked = pods.filter(
-    (pod) => isEvictable(pod) && (last.has(idOf(pod.metadata)) || isBlocked(podOf(pod), budgets)),
+    (pod) => isEvictable(pod) && (atRisk.has(idOf(pod.metadata)) || isBlocked(podOf(pod), budgets)),
   );
   // These go first: if they can't, pods that are bound to the node would be down in vain.
   if (blocked.length > 0) {
@@ -131,7 +132,9 @@ async function podsToEnd(kube: Kube, nodes: readonly string[]): Promise<PodObjec
   const pods = await inParallel(await reporting(kube, nodes), (node) =>
     kube.list<PodObject>("/api/v1/pods", { fieldSelector: `spec.nodeName=${node}` }),
   );
-  return pods.flat().filter((pod) => moves(podOf(pod)) && (isEnding(pod) || !hasEnded(pod)));
+  const isRecent = ({ metadata }: PodObject): boolean =>
+    Date.now() - Date.parse(metadata.deletionTimestamp ?? "") < LEFTOVER_MS;
+  return pods.flat().filter((pod) => moves(podOf(pod)) && (!hasEnded(pod) || isRecent(pod)));
 }
 
 function noSuccessor({ pod, workload }: LastPod): Obstacle {

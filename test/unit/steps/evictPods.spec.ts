@@ -31,6 +31,7 @@ describe("applications in a drain, with a real control plane", () => {
       await cordon(kube, "n1");
       await run("n2");
       await reopen(kube, "n2");
+      await soon(async () => assert.equal((await cluster.pods()).length, 2));
       await refused("n1", /is the last ready pod of \w+ kube-system\/web\./);
       await whileWaiting(/last ready pod/, async () => (cluster.broken = []));
       assert.match(await places(), /^n[23]/);
@@ -46,6 +47,14 @@ describe("applications in a drain, with a real control plane", () => {
     cluster.api.asAdmin((/To accept the outage: kubectl (.*)\./.exec(error)?.[1] ?? "").split(" "));
     await run("n1", { nodes });
     assert.equal(await places(), "");
+  });
+
+  it("stay if the replicas of another workload fit no other node", async () => {
+    const bound = { nodeSelector: { [HOSTNAME]: "n1" } };
+    await start("web", ["n1", "n1"], bound);
+    await start("other", ["n1"], bound);
+    await assert.rejects(run("n1", { seconds: 2 }), /last ready pod/);
+    assert.deepEqual([await places("web"), await places("other")], ["n1", "n1"]);
   });
 
   it("stop it without a wait if two budgets select one pod", async () => {
