@@ -1,6 +1,6 @@
 /** Reads which add-ons a running cluster has. */
 import { ADD_ON_NAMESPACES } from "../spec/services";
-import { CEPH_NAMESPACE, FIELD_MANAGER, NFS_NAMESPACE, ADD_ON_NAMESPACES } from "../spec/wellKnown";
+import { CEPH_NAMESPACE, FIELD_MANAGER, NFS_NAMESPACE, MANAGED_NAMESPACES } from "../spec/wellKnown";
 import type { Kube } from "./kube";
 import type { ApiObject, Controller, Labels, NodeObject } from "./objects";
 
@@ -59,7 +59,7 @@ export async function readImages(kube: Kube): Promise<string[]> {
   );
   const containers = (await Promise.all(lists))
     .flat()
-    .filter(({ metadata }) => ADD_ON_NAMESPACES.includes(metadata.namespace ?? ""))
+    .filter(({ metadata }) => MANAGED_NAMESPACES.includes(metadata.namespace ?? ""))
     .flatMap(({ spec: { template } }) => [
       template.spec?.containers ?? [],
       template.spec?.initContainers ?? [],

@@ -1,7 +1,7 @@
 /** The objects of the cluster that name a key, or depend on one. */
 import { seenIn } from "../host/advisedError";
 import type { Key } from "../spec/rotation";
-import { ADD_ON_NAMESPACES } from "../spec/wellKnown";
+import { MANAGED_NAMESPACES } from "../spec/wellKnown";
 import type { HostKeys, KeysInCluster, KeysSeen } from "./keyFacts";
 import { caIds, keysOfSecrets, keysOn, signerOfToken } from "./keys";
 import type { Kube } from "./kube";
@@ -24,7 +24,7 @@ export const DELEGATED = {
 } as const;
 
 /** Where the add-ons run that don't follow a key by themselves. Calico's CNI plugin has a token for a day, which calico-node writes when it starts. */
-const ADD_ONS = { clusterCa: ADD_ON_NAMESPACES, serviceAccountKey: ["calico-system"] };
+const ADD_ONS = { clusterCa: MANAGED_NAMESPACES, serviceAccountKey: ["calico-system"] };
 
 const RBAC = "/apis/rbac.authorization.k8s.io/v1";
 

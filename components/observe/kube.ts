@@ -137,7 +137,7 @@ export class Kube {
         if (this.patience === 0) throw error;
         return retry(this.patience, attempt);
       });
-      const pauseMs = busySeconds(answer) * 1000;
+      const pauseMs = busySeconds(request[0], answer) * 1000;
       if (pauseMs === 0 || Date.now() + pauseMs > end) return answer;
       await sleep(pauseMs);
     }
@@ -158,8 +158,11 @@ export class Kube {
   }
 }
 
-/** Seconds for which a busy server asks to wait; 0 for any other answer. A disruption budget refuses an eviction with the same status. */
-function busySeconds({ status, body, retryAfter = 0 }: Answer): number {
+/** Seconds for which a busy server asks to wait; 0 for any other answer. A budget or a webhook refuses an eviction with the same status. */
+function busySeconds(
+  method: string,
+  { status, body, retryAfter = method === "POST" ? 0 : 1 }: Answer,
+): number {
   if (status !== 429) return 0;
   return statusIn(body).details?.causes?.some(({ reason }) => reason === "DisruptionBudget") ? 0 : retryAfter;
 }

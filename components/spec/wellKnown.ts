@@ -75,7 +75,7 @@ export const TRUSTED_NAMESPACES = [
 ];
 
 /** Namespaces of the cluster's own parts and of its add-ons. */
-export const ADD_ON_NAMESPACES = [...TRUSTED_NAMESPACES, METALLB_NAMESPACE];
+export const MANAGED_NAMESPACES = [...TRUSTED_NAMESPACES, METALLB_NAMESPACE];
 
 /** HAProxy's admin socket on a load balancer, open to root only; live.sh has the same path. */
 export const HAPROXY_SOCKET = "/run/ha-kubernetes/haproxy.sock";

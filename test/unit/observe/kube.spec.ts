@@ -51,7 +51,7 @@ describe("the client of the API, at a server under load", () => {
     it(`waits as long as a busy server asks, on the same connection: ${verb}`, async () => {
       const times: number[] = [];
       const kube = await client((_, answer) => {
-        answer.writeHead(times.push(performance.now()) > 1 ? 200 : 429, { "retry-after": 2 }).end();
+        answer.writeHead(times.push(performance.now()) > 1 ? 200 : 429, { "retry-after": "2" }).end();
       });
       await kube[verb]("/", {});
       assert.deepEqual([requests, connections], [2, 1]);
@@ -59,8 +59,8 @@ describe("the client of the API, at a server under load", () => {
     });
 
   const refusals = {
-    "a wait beyond its limit": [3600, {}],
-    "a disruption budget": [10, { causes: [{ reason: "DisruptionBudget" }] }],
+    "a wait beyond its limit": ["3600", {}],
+    "a disruption budget": ["10", { causes: [{ reason: "DisruptionBudget" }] }],
   } as const;
   for (const [title, [seconds, details]] of Object.entries(refusals))
     it(`gives the server's words at once for ${title}`, async () => {

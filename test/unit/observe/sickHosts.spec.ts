@@ -61,7 +61,7 @@ describe("a sick host, at a real ssh server", () => {
   it("gets the advice to verify its host key if that is new, not to switch it on", async () => {
     const hostKey = `${sshd.hostKey.split(" ")[0]} AAAA`;
     remote = new Remote(hostAt("m1", "master", { ...sshd, hostKey }), sshd.privateKey, 60_000);
-    const { next = "" } = await findingOf(remote);
+    const { next } = await findingOf(remote);
     assert.match(next, /console.*ssh_host_/);
     assert.doesNotMatch(next, /switch the host on/);
   });
