@@ -49,6 +49,7 @@ export function addInit(program: Command): void {
     )
     .option("--state <place>", "directory or URL for a new project's state; default: ask, or Pulumi's login")
     .option("--workflow", "add the GitHub workflow that previews pull requests; without hosts, do only that")
+    .option("--protect", "write protect: true, so that pulumi destroy refuses")
     .option("--yes", "ask nothing, and trust host keys that are not in known_hosts")
     .option("--dry-run", "print the config, and write no file")
     .addHelpText(
@@ -156,6 +157,9 @@ function report({ config, spec, leftOut }: Written, site: Site, { from }: InitOp
     ...(from === undefined
       ? []
       : ["The config describes a new cluster: it can't take over one that runs on these hosts.\n"]),
+    ...(spec.protect === true
+      ? []
+      : ["For production, add `protect: true` to the cluster's config: then pulumi destroy refuses.\n"]),
     ...(spec.warnings.length === 0 ? [] : [`Warnings:\n${formatProblems(spec.warnings)}\n`]),
   ].join("\n");
 }

@@ -26,6 +26,7 @@ export interface InitOptions extends StackSelection {
   readonly knownHosts?: string;
   readonly state?: string;
   readonly workflow?: true;
+  readonly protect?: true;
   readonly yes?: true;
   readonly dryRun?: true;
 }
@@ -72,6 +73,7 @@ export function siteOf(
   const { dnsName } = options;
   if (dnsName !== undefined) check("--dns-name", dnsName, checkDnsName);
   const overriding: Setting[] = [
+    { from: "--protect", path: ["protect"], value: options.protect },
     { from: "--dns-name", path: ["endpoint", "dnsName"], value: dnsName },
     { from: "--load-balancer", path: ["endpoint", "port"], value: typedEndpoint?.port },
   ].filter(({ value }) => value !== undefined);

@@ -1,15 +1,12 @@
 import assert from "node:assert/strict";
-import { HaCluster } from "../../components/cluster";
 import { parseCluster } from "../../components/spec/parse";
-import { goodConfig } from "../unit/spec/configs";
-import { record } from "./support/engine";
-import { exampleRun } from "./support/stacks";
+import { build, exampleRun, written } from "./support/stacks";
 
 const TYPE = "ha-kubernetes:index:Protection";
 
 describe("the key protect", () => {
   it("protects one resource of the prod example, which Pulumi deletes before any that is on a host or in the cluster", async () => {
-    const run = await exampleRun("prod");
+    const run = await exampleRun("large");
     const guards = run.all.filter(({ options }) => options.protect);
     assert.deepEqual(
       guards.map(({ type }) => type),
@@ -24,8 +21,7 @@ describe("the key protect", () => {
   });
 
   it("keeps that resource when it is false, as Pulumi can't delete it in the run that lifts its protection", async () => {
-    const cluster = parseCluster(goodConfig({ protect: false, network: { cni: "kube-router" } }));
-    const run = await record(() => new HaCluster("test", { cluster }));
+    const run = await build(parseCluster(written("small", (cluster) => void (cluster["protect"] = false))));
     assert.deepEqual(
       run.of(TYPE).map(({ options }) => options.protect),
       [undefined],

@@ -97,6 +97,12 @@ describe("ha init", () => {
     );
     assert.match(readFileSync(file(), "utf8"), /cpus: [1-9]\d*\n +memoryGiB: [1-9]/);
     assert(printed.includes(`--secret ha-kubernetes:${spec.sshPrivateKeySecret}`));
+    assert.deepEqual([spec.protect, printed.includes("protect: true")], [undefined, true]);
+  });
+
+  it("protects the cluster on request", async () => {
+    await init("--yes", "--protect", ...targets());
+    assert.equal(written().protect, true);
   });
 
   it("names the shared settings that its config overrides, and those that it inherits", async () => {
