@@ -14,6 +14,7 @@ import { addEtcd } from "./etcd/etcd";
 import { addHealth } from "./health/health";
 import { addInit } from "./init/init";
 import { addKubeconfig } from "./access/kubeconfig";
+import { addPin } from "./pin/pin";
 import { addPlan } from "./plan/plan";
 import { addReboot } from "./reboot/reboot";
 import { addRebuild } from "./restore/rebuild";
@@ -57,6 +58,7 @@ addReboot(program);
 addDrill(program);
 addAdopt(program);
 addCharts(program);
+addPin(program);
 
 program.parseAsync().catch((error: unknown) => {
   process.stderr.write(`ha: ${messageOf(error)}\n`);

@@ -146,7 +146,8 @@ function versionOf(name: BinaryName, v: Versions): string {
   }
 }
 
-function place(
+/** Where upstream serves a binary, and in what form. */
+export function place(
   name: BinaryName,
   v: string,
   arch: Architecture,

@@ -1,4 +1,4 @@
-import { InvalidArgumentError, type Command } from "commander";
+import { InvalidArgumentError, Option, type Command } from "commander";
 import { CHART_NAMES, CHARTS_DIRECTORY } from "../../components/charts/charts";
 
 /** Adds `ha charts`. */
@@ -7,7 +7,7 @@ export function addCharts(program: Command): void {
     .command("charts")
     .description("download the Helm charts into ./charts and verify their checksums; needs no stack")
     .argument("[names...]", `NAME or NAME@VERSION of ${CHART_NAMES.join(", ")}; default: all`)
-    .option("--mirror <url>", "server that has the files at URL/HOST/PATH; default: upstream's servers", url)
+    .addOption(mirrorOption())
     .option("--directory <dir>", "the stack's chartsDirectory", CHARTS_DIRECTORY)
     .addHelpText(
       "after",
@@ -29,6 +29,14 @@ Examples:
       const names = words.filter((word) => !word.includes("/"));
       fetchCharts(names, options.directory, mirror?.replace(/\/$/, ""));
     });
+}
+
+/** The option `--mirror` of the commands that download. */
+export function mirrorOption(): Option {
+  return new Option(
+    "--mirror <url>",
+    "server that has the files at URL/HOST/PATH; default: upstream's servers",
+  ).argParser(url);
 }
 
 function url(text: string): string {

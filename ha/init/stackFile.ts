@@ -27,8 +27,12 @@ export function checkStackFile(file: string): void {
 /** Writes the cluster into a stack's config file. An existing file only gains lines: it holds the salt of the stack's secrets. */
 export function addCluster(file: string, cluster: object): void {
   if (!existsSync(file)) return writeFileSync(file, stackText(cluster), { flag: "wx" });
+  replaceFile(file, withCluster(readFileSync(file), cluster, file));
+}
+
+/** Replaces a file's text atomically. Its mode stays, and so does a symbolic link to it. */
+export function replaceFile(file: string, text: string): void {
   const target = realpathSync(file);
-  const text = withCluster(readFileSync(target), cluster, file);
   const part = `${target}.${process.pid}.part`;
   try {
     writeFileSync(part, text, { mode: 0o600, flush: true });
