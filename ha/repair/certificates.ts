@@ -8,7 +8,7 @@ import { controlPlaneRestarts } from "../../components/plan/upkeep";
 import { GATE_SECONDS } from "../../components/steps/cluster";
 import { runSteps } from "../../components/steps/run";
 import { timeoutOf } from "../../components/spec/timeoutFactor";
-import { askHost, FACTS_SECONDS, type HostFacts } from "../health/hostFacts";
+import { askHost, type HostFacts } from "../health/hostFacts";
 import { wrongClocks } from "../health/judgeHosts";
 import type { HaRun, Hosts } from "../shared/hosts";
 import { KUBELET_SERVING, planRepair, requireValidCas, type HostRepair } from "./plan";
@@ -33,7 +33,7 @@ export async function surveyCertificates(hosts: Hosts): Promise<Survey> {
   const { endpoint, topology } = hosts.access;
   const asked = await hosts.each(async (remote) => ({
     remote,
-    facts: await askHost(remote, endpoint.address, timeoutOf(hosts.access, FACTS_SECONDS)),
+    facts: await askHost(remote, endpoint.address),
   }));
   const read = asked.map(({ facts }) => facts).filter(({ error }) => error === undefined);
   // After years without power a clock may show any time. That host would misjudge certificates, and sign some that no other one accepts.
